@@ -24,6 +24,7 @@ import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.servers.ServersFeature;
+import dev.mainstay.cluster.servers.removal.ServerRemovalFeature;
 import dev.mainstay.cluster.spares.SparesFeature;
 import dev.mainstay.cluster.stored.StoredFeature;
 import dev.mainstay.cluster.upkeep.UpkeepFeature;
@@ -61,7 +62,8 @@ public final class Features {
           new OutcomesFeature(),
           new VerifyFeature(),
           new SparesFeature(),
-          new ServersFeature());
+          new ServersFeature(),
+          new ServerRemovalFeature());
 
   private Features() {}
 

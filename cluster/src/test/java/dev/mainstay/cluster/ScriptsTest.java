@@ -58,8 +58,8 @@ final class ScriptsTest {
           "drill/nodedown/serve",
           "drill/nodedown/watch",
           "addons/local-volumes",
-          "spares/definitions",
-          "spares/list",
+          "nodes/data/definitions",
+          "nodes/data/list",
           "addons/releases/read",
           "addons/releases/list",
 
@@ -104,6 +104,8 @@ final class ScriptsTest {
           "etcd/members/disarm", // likewise
           "etcd/backups",
           "etcd/read-backup",
+          "etcd/receive-backup", // has a directory of its own
+          "nodes/drain/expected",
           "etcd/members/look", // waits for the step lock, and takes it shared
           "etcd/restore/others",
           "etcd/snapshot", // writes into a scratch folder of its own

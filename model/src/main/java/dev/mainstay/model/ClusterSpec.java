@@ -235,6 +235,29 @@ public record ClusterSpec(
     return copy(others, kubernetes, settings, security, addons, endpoints, features);
   }
 
+  /** The same with other pools. */
+  public ClusterSpec withPools(Map<String, PoolSpec> others) {
+    return new ClusterSpec(
+        name,
+        domain,
+        kubernetes,
+        nodes,
+        network,
+        settings,
+        certificates,
+        etcdBackup,
+        upgrade,
+        delivery,
+        security,
+        addons,
+        host,
+        others,
+        endpoints,
+        nodeNames,
+        adopt,
+        features);
+  }
+
   private ClusterSpec copy(
       List<NodeSpec> members,
       KubernetesVersion version,

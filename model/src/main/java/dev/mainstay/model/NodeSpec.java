@@ -50,6 +50,17 @@ public record NodeSpec(
     return new NodeSpec(name, role, UNKNOWN, ssh);
   }
 
+  /**
+   * A master whose node name is not known yet. {@code address} may be a DNS name or an ssh_config
+   * alias.
+   */
+  public static NodeSpec masterAt(NodeName placeholder, String address, SshSpec ssh) {
+    return Address.parse(address)
+        .map(ip -> new NodeSpec(placeholder, Role.MASTER, ip, ssh))
+        .orElseGet(() ->
+            withUnknownAddress(placeholder, Role.MASTER, ssh.withAddress(Optional.of(address))));
+  }
+
   /** The same node with another address and login. */
   public NodeSpec at(Address other, SshSpec login) {
     return new NodeSpec(name, role, other, login, marks, pool, settings, replacement);

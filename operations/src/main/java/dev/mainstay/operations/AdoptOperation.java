@@ -5,6 +5,7 @@ import dev.mainstay.cluster.adoption.DiscoverCluster;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.SshSpec;
@@ -56,8 +57,8 @@ public final class AdoptOperation {
       throws InterruptedException {
     List<NodeSpec> logins =
         IntStream.range(0, addresses.size())
-            .mapToObj(i ->
-                NewClusterFile.login(new NodeName("address-" + (i + 1)), addresses.get(i), ssh))
+            .mapToObj(
+                i -> NodeSpec.masterAt(new NodeName("address-" + (i + 1)), addresses.get(i), ssh))
             .toList();
     return file.withScratch(scratch -> {
       KnownHosts known = new KnownHosts(scratch.resolve("known_hosts"));

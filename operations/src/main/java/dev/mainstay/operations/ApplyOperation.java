@@ -15,6 +15,7 @@ import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.SuggestedCommand;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.LockedPlan;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -27,7 +28,10 @@ import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunError;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
+import dev.mainstay.operations.servers.NodeApply;
+import dev.mainstay.operations.servers.ProvidedApply;
 import dev.mainstay.operations.servers.ProvidedCluster;
+import dev.mainstay.operations.servers.ServerRequest;
 import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,20 +99,49 @@ public final class ApplyOperation implements Operation {
 
   private PlanWithDiff plan(boolean withDiff) throws InterruptedException {
     Optional<ProvidedApply> provided = withProvider();
-    return provided.isPresent() ? provided.get().plan(withDiff) : planNodes(withDiff);
+    NodeApply.Preview first =
+        provided.isPresent() ? provided.get().plan(withDiff) : planNodes(withDiff, true);
+    return new PlanWithDiff(first.proposal(), first.files(), first.removed(), first.isPartial());
   }
 
-  private Optional<ProvidedApply> withProvider() {
+  Optional<ProvidedApply> withProvider() {
     return ProvidedCluster.of(cluster)
-        .map(provided -> new ProvidedApply(provided, request, command));
+        .map(provided ->
+            new ProvidedApply(
+                provided,
+                new Nodes(command),
+                new ServerRequest(
+                    provided.file(), request.options(), request.removable(), request.only()),
+                command));
+  }
+
+  private record Nodes(String name) implements NodeApply {
+    @Override
+    public Preview plan(ManagedCluster cluster, ApplyChanges.Request request, boolean withDiff)
+        throws InterruptedException {
+      return new ApplyOperation(cluster, ApplyRequest.of(request), name)
+          .planNodes(withDiff, request.planIsShown());
+    }
+
+    @Override
+    public void run(ManagedCluster cluster, ApplyChanges.Request request, PlanRunner runner)
+        throws InterruptedException {
+      new ApplyOperation(cluster, ApplyRequest.of(request), name).run(runner);
+    }
+
+    @Override
+    public SuggestedCommand command(ApplyChanges.Request request) {
+      return ApplyRequest.of(request).command();
+    }
   }
 
   /** Plans for the nodes as they are given, without asking a provider. */
-  PlanWithDiff planNodes(boolean withDiff) throws InterruptedException {
+  NodeApply.Preview planNodes(boolean withDiff, boolean isReviewed) throws InterruptedException {
     request.options().ensureKnown(cluster.spec());
     try (Hosts hosts = cluster.connect(request.options().replaced())) {
       Changes changes = changes(cluster, hosts, request);
-      return new PlanWithDiff(
+      ApplyChanges.refuseUnconfirmed(changes, toChanges(request, isReviewed));
+      return new NodeApply.Preview(
           proposal(changes, request, List.of()),
           withDiff ? changes.fileDiffs(hosts) : List.of(),
           Stream.concat(
@@ -190,10 +223,10 @@ public final class ApplyOperation implements Operation {
     public LockedPlan open(Hosts hosts) throws InterruptedException {
       ApplyChanges.Run run = begin(cluster, hosts, request, isReviewed);
       Changes changes = run.changes();
-      ApplyChanges.Request rest = run.remaining();
+
       remaining =
           changes.isPartial() && request.only().isEmpty()
-              ? Optional.of(new ApplyRequest(rest.wishes(), rest.removable(), rest.only()))
+              ? Optional.of(ApplyRequest.of(run.remaining()))
               : Optional.empty();
       List<Message> notes =
           run.unknown().stream()
@@ -323,6 +356,9 @@ public final class ApplyOperation implements Operation {
   }
 
   private static String matches(Changes changes) {
+    if (changes.spec().get(ServersFeature.FINDINGS).isPending()) {
+      return "The current nodes are up to date, but the servers do not match the cluster file yet.";
+    }
     return changes.warnings().stream()
             .anyMatch(warning -> warning.code() == ServerError.SERVERS_UNKNOWN)
         ? "The cluster matches the cluster file, except that its servers could not be checked."

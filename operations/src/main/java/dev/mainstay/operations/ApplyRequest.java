@@ -2,6 +2,7 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.model.Failure;
@@ -58,6 +59,10 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
                 + ". To select a group of phases, use only the part before the slash.");
       }
     }
+  }
+
+  static ApplyRequest of(ApplyChanges.Request request) {
+    return new ApplyRequest(request.wishes(), request.removable(), request.only());
   }
 
   /** The request of a recorded run; empty if that run was not an apply. */

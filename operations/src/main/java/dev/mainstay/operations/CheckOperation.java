@@ -3,7 +3,6 @@ package dev.mainstay.operations;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.CheckHosts;
-import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.cluster.servers.ProviderTypes;
 import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.model.ClusterFile;
@@ -12,7 +11,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.operations.run.ManagedCluster;
-import dev.mainstay.operations.servers.ProvidedCluster;
+import dev.mainstay.operations.servers.ProvidedApply;
 import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,13 +62,10 @@ public final class CheckOperation {
     }
     ManagedCluster managed = cluster.apply(file.spec().orElseThrow());
     List<Problem> problems = new ArrayList<>(result.problems());
-    Optional<ProvidedCluster> provided = ProvidedCluster.of(managed);
+    Optional<ProvidedApply> provided =
+        new ApplyOperation(managed, ApplyRequest.PLAIN).withProvider();
     if (provided.isPresent()) {
-      Inventory inventory =
-          ServerChanges.observe(provided.get(), ApplyRequest.PLAIN, true).inventory();
-      if (!inventory.doubt().isEmpty()) {
-        problems.add(inventory.refusal().asProblem().asWarning());
-      }
+      provided.get().check().ifPresent(problems::add);
     }
     if (managed.spec().nodes().stream().allMatch(NodeSpec::hasMachine)) {
       try (Hosts hosts = managed.connect()) {

@@ -87,7 +87,7 @@ public final class InitOperation {
       String address, SshSpec ssh, Function<KnownHosts, Hosts> transport, Path userHome)
       throws InterruptedException {
     NodeName name = new NodeName("master");
-    NodeSpec master = NewClusterFile.login(name, address, ssh);
+    NodeSpec master = NodeSpec.masterAt(name, address, ssh);
     return target.withScratch(scratch -> {
       KnownHosts known = new KnownHosts(scratch.resolve("known_hosts"));
       RecallDescription.Recalled stored;

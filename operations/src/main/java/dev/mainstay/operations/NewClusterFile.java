@@ -1,14 +1,10 @@
 package dev.mainstay.operations;
 
-import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
-import dev.mainstay.model.NodeSpec;
-import dev.mainstay.model.Role;
-import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.storage.FileModes;
 import dev.mainstay.ssh.KnownHosts;
 import java.io.IOException;
@@ -22,7 +18,6 @@ import java.nio.file.attribute.FileAttribute;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A cluster file that does not exist yet, and the files beside it. Nothing is ever overwritten. */
@@ -56,18 +51,6 @@ final class NewClusterFile {
     } catch (IOException broken) {
       throw new UncheckedIOException("cannot write to the directory of " + file, broken);
     }
-  }
-
-  /**
-   * A host whose node name is not known yet. {@code address} may be a DNS name or an ssh_config
-   * alias.
-   */
-  static NodeSpec login(NodeName placeholder, String address, SshSpec ssh) {
-    return Address.parse(address)
-        .map(ip -> new NodeSpec(placeholder, Role.MASTER, ip, ssh))
-        .orElseGet(() ->
-            NodeSpec.withUnknownAddress(
-                placeholder, Role.MASTER, ssh.withAddress(Optional.of(address))));
   }
 
   /**

@@ -97,7 +97,7 @@ public final class RestoreOperation implements Operation {
       masters.refuseOtherMachines(cluster.spec());
       return switch (masters.look(cluster.spec())) {
         case SOME -> restore(hosts, source, RunObserver.NONE).proposal();
-        case BEGUN -> new ApplyOperation(cluster, REJOIN).planNodes(false).proposal();
+        case BEGUN -> new ApplyOperation(cluster, REJOIN).planNodes(false, true).proposal();
         case NONE -> {
           ClusterBackup from = ClusterBackup.open(source.file(hosts, true), identity);
           yield rebuild(source, from, ApplyOperation.changes(cluster, hosts, firstMaster(from)));

@@ -23,7 +23,8 @@ public final class ApplyCommand extends ClusterCommand {
       paramLabel = "NAME",
       description =
           "Confirm the removal of the node or add-on NAME, which you have deleted from the cluster"
-              + " file. Can be repeated.")
+              + " file. For a node of a group or a stray server, this also confirms the deletion of"
+              + " the server with its data. Can be repeated.")
   List<String> remove = List.of();
 
   public ApplyCommand(Session session) {

@@ -15,6 +15,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import dev.mainstay.operations.BundleSupply;
 import dev.mainstay.operations.autopilot.AutopilotControl;
+import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import dev.mainstay.operations.servers.LocateNodes;
@@ -88,6 +89,14 @@ public final class GlobalOptions {
       names = "--ask-sudo-password",
       description = "Ask for the sudo password. Alternatively, set MAINSTAY_SUDO_PASSWORD.")
   boolean askSudoPassword;
+
+  @Option(
+      names = "--master-address",
+      paramLabel = "ADDRESS",
+      description =
+          "With a provider: find the nodes through the master at ADDRESS. Use it once in a new"
+              + " checkout while the provider is down.")
+  @Nullable String masterAddress;
 
   private @Nullable SshUser user;
   private final List<Secret> loginSecrets = new CopyOnWriteArrayList<>();
@@ -193,12 +202,18 @@ public final class GlobalOptions {
 
   /** The cluster before the servers of its groups are known. */
   public ManagedCluster withoutServers(Session session, ClusterSpec spec) {
-    return new ManagedCluster(
-        clusterFile(session),
-        spec,
-        known -> hosts(session, known),
-        bundles(session, spec).forPlans(),
-        session.clock());
+    ManagedCluster cluster =
+        new ManagedCluster(
+            clusterFile(session),
+            spec,
+            known -> hosts(session, known),
+            bundles(session, spec).forPlans(),
+            session.clock());
+    if (masterAddress != null) {
+      LocateNodes.through(cluster, masterAddress);
+      masterAddress = null;
+    }
+    return cluster;
   }
 
   /** Bundles as the cluster file and its lock file specify them. */
@@ -227,7 +242,8 @@ public final class GlobalOptions {
   }
 
   public RunView view(Session session, ManagedCluster cluster) {
-    return new RunView(session.terminal(), mode(session), cluster);
+    return new RunView(
+        session.terminal(), mode(session), cluster, yes ? Approval.AUTOMATIC : Approval.UNATTENDED);
   }
 
   /** Connections that verify the {@code known} host keys and ask about unknown ones. */

@@ -30,12 +30,15 @@ public final class RunView implements RunObserver {
   private final Terminal terminal;
   private final OutputMode mode;
   private final ManagedCluster cluster;
+  private final Approval unasked;
   private final StopSignal stop = new StopSignal();
   private final List<PlanResult> results = new ArrayList<>();
   private Optional<OnInterrupt> interrupt = Optional.empty();
   private volatile Runnable announceStop = () -> {};
 
-  public RunView(Terminal terminal, OutputMode mode, ManagedCluster cluster) {
+  /** {@code unasked} is the approval of a run that asks no questions. */
+  public RunView(Terminal terminal, OutputMode mode, ManagedCluster cluster, Approval unasked) {
+    this.unasked = unasked;
     this.terminal = terminal;
     this.mode = mode;
     this.cluster = cluster;
@@ -49,7 +52,7 @@ public final class RunView implements RunObserver {
   public int run(Operation operation, boolean asks) throws InterruptedException {
     try {
       return operation
-          .run(asks ? new Approval.Ask(this::isApproved) : Approval.AUTOMATIC, this, stop)
+          .run(asks ? new Approval.Ask(this::isApproved) : unasked, this, stop)
           .exitCode();
     } finally {
       // after a failure, too: scripts need to know what earlier plans have changed

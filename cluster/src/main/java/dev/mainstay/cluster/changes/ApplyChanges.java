@@ -9,12 +9,16 @@ import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
 import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.cluster.nodes.gate.Consent;
+import dev.mainstay.cluster.nodes.gate.Removal;
+import dev.mainstay.cluster.nodes.gate.RemovalGate;
 import dev.mainstay.cluster.nodes.remove.KnownLogins;
 import dev.mainstay.cluster.nodes.upgrade.UpgradePath;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.servers.removal.ServerRemovalFeature;
 import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
@@ -165,8 +169,7 @@ public final class ApplyChanges {
       KnownLogins logins = new KnownLogins(home.logins());
       Changes changes = plan(spec, bundle, request);
       lock.requireMajority();
-      refuseUnnamed(changes, request);
-      refuseUnnamedRoleChanges(changes, request);
+      refuseUnconfirmed(changes, request);
       refuseEarlyReboot(spec, changes, request);
       if (request.only().isEmpty()) {
         // a way that is begun is to be gone to its end
@@ -204,21 +207,36 @@ public final class ApplyChanges {
     }
   }
 
+  /** Throws {@link Failure.Refused} if the plan removes something that nobody has confirmed. */
+  public static void refuseUnconfirmed(Changes changes, Request request) {
+    refuseUnnamed(changes, request);
+    refuseUnnamedRoleChanges(changes, request);
+  }
+
   /** Nobody loses a node or an add-on because a line was lost from a file. */
   private static void refuseUnnamed(Changes changes, Request request) {
+    // These have passed the gate with all its rules.
+    Set<NodeName> permitted = ServerRemovalFeature.permitted(changes.spec());
+    List<NodeName> nodes =
+        changes.removed().stream().filter(name -> !permitted.contains(name)).toList();
     List<String> removed =
-        Stream.concat(
-                changes.removed().stream().map(NodeName::value), changes.removedAddons().stream())
+        Stream.concat(nodes.stream().map(NodeName::value), changes.removedAddons().stream())
             .distinct()
             .toList();
     Set<String> named =
         request.removable().stream().map(NodeName::value).collect(Collectors.toSet());
-    List<String> unnamed = removed.stream().filter(name -> !named.contains(name)).toList();
-    if (!unnamed.isEmpty() && !request.planIsShown()) {
+    List<String> unnamed =
+        Stream.concat(
+                unconfirmed(nodes, request.removable(), request).map(NodeName::value),
+                changes.removedAddons().stream()
+                    .filter(name -> !named.contains(name) && !request.planIsShown()))
+            .distinct()
+            .toList();
+    if (!unnamed.isEmpty()) {
       String kinds =
           changes.removedAddons().isEmpty()
               ? "nodes"
-              : changes.removed().isEmpty() ? "add-ons" : "nodes and add-ons";
+              : nodes.isEmpty() ? "add-ons" : "nodes and add-ons";
       throw new Failure.Refused(
           ChangeError.REMOVAL_NOT_CONFIRMED,
           String.join(", ", unnamed) + ": in the cluster but not in the cluster file",
@@ -235,13 +253,21 @@ public final class ApplyChanges {
     }
   }
 
+  private static Stream<NodeName> unconfirmed(
+      List<NodeName> nodes, Set<NodeName> named, Request request) {
+    Consent.Level level = request.planIsShown() ? Consent.Level.REVIEWED : Consent.Level.NONE;
+    RemovalGate gate = new RemovalGate(new Consent(level, named), false, false);
+    return nodes.stream()
+        .filter(node -> !gate.allows(new Removal(node, Removal.Cause.UNLISTED, true, List.of())));
+  }
+
   static void refuseUnnamedRoleChanges(Changes changes, Request request) {
     List<NodeName> names =
         changes.spec().nodes().stream()
             .filter(changes.facts()::changesRole)
             .map(NodeSpec::name)
             .toList();
-    if (!request.planIsShown() && !request.wishes().replaced().containsAll(names)) {
+    if (unconfirmed(names, request.wishes().replaced(), request).findAny().isPresent()) {
       throw new Failure.Refused(
           ChangeError.REMOVAL_NOT_CONFIRMED,
           "a change of the role drains the node and resets its host: "
@@ -310,6 +336,7 @@ public final class ApplyChanges {
     /** Nodes that the request would remove, and that are neither in the file nor in the cluster. */
     public List<NodeName> unknown() {
       return request.removable().stream()
+          .filter(name -> !ServerRemovalFeature.permitted(changes.spec()).contains(name))
           .filter(name ->
               !changes.removed().contains(name) && !changes.removedAddons().contains(name.value()))
           .sorted()

@@ -13,6 +13,7 @@ import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.Stdin;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +78,23 @@ public final class RemoteScripts {
       NodeSpec node, String doing, String script, List<String> arguments, Duration deadline)
       throws InterruptedException {
     return stdout(node, doing, look(node, script, arguments, deadline));
+  }
+
+  /** The same for a script whose output is written to {@code out}. It is never repeated. */
+  public void stream(
+      NodeSpec node,
+      String doing,
+      String script,
+      List<String> arguments,
+      OutputStream out,
+      Duration deadline)
+      throws InterruptedException {
+    stdout(
+        node,
+        doing,
+        hosts
+            .login(node)
+            .run(new RemoteCommand(Scripts.script(script), arguments, Stdin.EMPTY, deadline), out));
   }
 
   private static String stdout(NodeSpec node, String doing, Output output) {

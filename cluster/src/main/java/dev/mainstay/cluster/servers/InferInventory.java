@@ -28,12 +28,7 @@ record InferInventory(ClusterSpec file, Hosts hosts) {
     Set<NodeName> gone = guess.unlisted();
     gone.addAll(suspects);
     gone.retainAll(presence.missing());
-    boolean isProven =
-        guess.isProven()
-            || guess.servers().stream()
-                .map(Labels::node)
-                .anyMatch(name ->
-                    NodeGroups.isInGroup(file, name) && presence.present().containsKey(name));
+    boolean isProven = guess.isProven();
     // A host gets its block in /etc/hosts before anything else.
     List<NodeSpec> possibleNodes =
         machines.stream()

@@ -1,17 +1,22 @@
 package dev.mainstay.cluster.servers;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.PoolSpec;
+import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,12 +28,13 @@ import java.util.stream.Stream;
  * What the provider and the cluster say about the servers.
  *
  * @param id empty if nothing has been created yet
- * @param isProven whether a login or the user has shown that {@code id} is this cluster's
+ * @param isProven see {@link Ownership}
  * @param members those of the last stored configuration that was read, at their current addresses
  * @param last the highest node number of each group in that configuration
  * @param servers the listed servers with this ID
  * @param unreachable the members that were checked and did not respond
  * @param doubt why no server may be created or deleted now; otherwise empty
+ * @param stored the stored configuration, if it was just read
  */
 public record Inventory(
     String id,
@@ -38,7 +44,8 @@ public record Inventory(
     Map<String, Integer> last,
     List<Server> servers,
     Set<NodeName> unreachable,
-    String doubt) {
+    String doubt,
+    @JsonIgnore Optional<ClusterSpec> stored) {
   public static final Inventory NONE =
       new Inventory("", false, State.NEW, List.of(), Map.of(), List.of(), Set.of(), "");
 
@@ -58,16 +65,69 @@ public record Inventory(
     last = Map.copyOf(last);
     servers = List.copyOf(servers);
     unreachable = Set.copyOf(unreachable);
+    stored = Objects.requireNonNullElse(stored, Optional.empty());
+  }
+
+  /** An inventory without a stored configuration. */
+  public Inventory(
+      String id,
+      boolean isProven,
+      State state,
+      List<Member> members,
+      Map<String, Integer> last,
+      List<Server> servers,
+      Set<NodeName> unreachable,
+      String doubt) {
+    this(id, isProven, state, members, last, servers, unreachable, doubt, Optional.empty());
+  }
+
+  /** The servers of {@code owner}, and the {@code members} at the addresses in the listing. */
+  static Inventory of(
+      Ownership owner, Listing listing, List<Member> members, Map<String, Integer> last) {
+    List<Server> own = owner.among(listing.servers());
+    return new Inventory(
+        owner.id(),
+        owner.isProven(),
+        State.UNKNOWN,
+        members.stream()
+            .map(member ->
+                own.stream()
+                    .filter(server -> member.runsOn(server) && Labels.isReady(server))
+                    .findFirst()
+                    .map(Member::of)
+                    .orElse(member))
+            .toList(),
+        last,
+        own,
+        Set.of(),
+        listing.doubt());
+  }
+
+  Inventory running(ClusterSpec applied) {
+    return new Inventory(
+        id,
+        isProven,
+        State.RUNNING,
+        members,
+        last,
+        servers,
+        unreachable,
+        doubt,
+        Optional.of(applied));
+  }
+
+  Inventory withUnreachable(Set<NodeName> others) {
+    return new Inventory(id, isProven, state, members, last, servers, others, doubt, stored);
   }
 
   /** The same, but no server may be created or deleted. */
   public Inventory doubting(String why) {
-    return new Inventory(id, isProven, state, members, last, servers, unreachable, why);
+    return new Inventory(id, isProven, state, members, last, servers, unreachable, why, stored);
   }
 
   /** The same for a run that creates servers with {@code otherId}. */
   public Inventory owning(String otherId) {
-    return new Inventory(otherId, true, state, members, last, servers, unreachable, doubt);
+    return new Inventory(otherId, true, state, members, last, servers, unreachable, doubt, stored);
   }
 
   public Optional<Server> serverOf(Member member) {
@@ -79,10 +139,26 @@ public record Inventory(
     return servers.stream().filter(Labels::isReady).map(Member::of).toList();
   }
 
+  /** Whether the member does not respond, or its server is off. */
+  public boolean isDown(NodeName name) {
+    return unreachable.contains(name)
+        || members.stream()
+            .filter(member -> member.name().equals(name))
+            .flatMap(member -> serverOf(member).stream())
+            .anyMatch(server -> server.hasState("off"));
+  }
+
   public boolean knows(NodeName name) {
     return unreachable.contains(name)
         || Stream.concat(members.stream().map(Member::name), servers.stream().map(Labels::node))
             .anyMatch(name::equals);
+  }
+
+  /** Whether {@code name} belongs to a group whose numbers have reached it. */
+  public boolean hasUsed(ClusterSpec file, NodeName name) {
+    return NodeGroups.groupOf(file, name)
+        .filter(group -> group.numberOf(name) <= lastOf(file, group))
+        .isPresent();
   }
 
   int lastOf(ClusterSpec file, NodeGroup group) {
@@ -156,13 +232,65 @@ public record Inventory(
         .noneMatch(NodeSpec::isMaster)) {
       return NodeGroups.withoutServers(file);
     }
+    return withHistory(NodeGroups.withMembers(file, nodes));
+  }
+
+  /** {@code file} with the ID, and with what only the stored configuration has. */
+  public ClusterSpec withHistory(ClusterSpec file) {
     NodeGroups groups = file.get(NodeGroups.KEY);
-    return NodeGroups.withMembers(file, nodes)
-        .with(NodeGroups.KEY, groups.with(id, groups.groups()).after(last));
+    return file.with(
+        NodeGroups.KEY, groups.with(id, groups.groups()).after(last).inheriting(applied()));
+  }
+
+  private NodeGroups applied() {
+    return stored.map(spec -> spec.get(NodeGroups.KEY)).orElse(NodeGroups.KEY.absent());
+  }
+
+  /** The count that the group had at the last apply. */
+  int appliedCount(NodeGroup group) {
+    return applied().groups().stream()
+        .filter(other -> other.name().equals(group.name()))
+        .mapToInt(NodeGroup::count)
+        .findFirst()
+        .orElse(group.count());
+  }
+
+  /**
+   * Like {@link #with}, but also with the members that {@code file} no longer asks for. Their
+   * groups, pools and counts stay as they were applied, so that a later plan still sees why they
+   * leave.
+   */
+  public ClusterSpec keeping(ClusterSpec file, List<Member> wanted) {
+    NodeGroups groups = file.get(NodeGroups.KEY);
+    Map<String, NodeGroup> all = new LinkedHashMap<>();
+    groups.groups().forEach(group -> all.put(group.name(), group));
+    Map<String, PoolSpec> pools = new HashMap<>(file.pools());
+    for (NodeGroup old : applied().groups()) {
+      int staying =
+          (int) Math.min(old.count(), wanted.stream().map(Member::name).filter(old::has).count());
+      NodeGroup group = all.get(old.name());
+      if (group != null && staying > group.count()) {
+        all.put(old.name(), new NodeGroup(group.template(), staying));
+      } else if (group == null && wanted.stream().map(Member::name).anyMatch(old::has)) {
+        NodeSpec template = old.template();
+        SshSpec login = file.masters().getFirst().ssh().ofAnotherHost();
+        all.put(old.name(), new NodeGroup(template.at(template.address(), login), staying));
+        template
+            .pool()
+            .ifPresent(pool ->
+                stored
+                    .map(spec -> spec.pools().get(pool))
+                    .ifPresent(settings -> pools.putIfAbsent(pool, settings)));
+      }
+    }
+    return with(
+        file.withPools(pools)
+            .with(NodeGroups.KEY, groups.with(groups.id(), List.copyOf(all.values()))),
+        wanted);
   }
 
   Inventory withMembers(List<Member> others) {
-    return new Inventory(id, isProven, state, others, last, servers, unreachable, doubt);
+    return new Inventory(id, isProven, state, others, last, servers, unreachable, doubt, stored);
   }
 
   /** The failure for a change of the servers while there is a {@link #doubt}. */
@@ -173,6 +301,20 @@ public record Inventory(
         "no server can be created or deleted, because " + doubt,
         "Fix the cause, and check that the credentials belong to the right project. Other commands"
             + " keep working.");
+  }
+
+  /** The failure for any change of a cluster that this cluster file may not mean. */
+  public Optional<Failure> unproven(ClusterSpec file) {
+    return isProven || (servers.isEmpty() && members.isEmpty())
+        ? Optional.empty()
+        : Optional.of(
+            new Failure.Refused(
+                ServerError.SERVERS_NOT_PROVEN,
+                "provider",
+                "a cluster named %s exists, but nothing shows that this cluster file means it"
+                    .formatted(file.name()),
+                "Mainstay does not change that cluster. If it is the right one, set `provider.id` to %s. Otherwise, choose another `name`."
+                    .formatted(id)));
   }
 
   /** The members without a listed server, in a new set. */

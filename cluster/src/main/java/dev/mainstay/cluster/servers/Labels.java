@@ -14,7 +14,7 @@ import java.util.Optional;
 /**
  * The labels of a server. They are a stored format, and their values are valid at every provider.
  */
-final class Labels {
+public final class Labels {
   static final String NODE = "mainstay-node";
 
   /** Identifies what was ordered. A server that a person resizes or migrates is not outdated. */
@@ -27,6 +27,9 @@ final class Labels {
   static final String PRICE = "mainstay-price";
 
   static final String HOST_KEY = "mainstay-host-key";
+
+  /** Set when its node has passed the removal gate and was drained. It never returns to service. */
+  static final String LEAVING = "mainstay-leaving";
 
   private static final String KEY_TYPE = "ssh-ed25519 ";
 
@@ -41,13 +44,22 @@ final class Labels {
         && NodeName.isValid(server.label(NODE));
   }
 
-  static NodeName node(Server server) {
+  public static NodeName node(Server server) {
     return new NodeName(server.label(NODE));
+  }
+
+  static boolean isLeaving(Server server) {
+    return !server.label(LEAVING).isEmpty();
+  }
+
+  /** Kubernetes is never installed on a server that still has its first key. */
+  public static boolean isUnfinished(Server server) {
+    return !server.label(FIRST_KEY).isEmpty();
   }
 
   /** Whether Kubernetes may be installed on it. */
   static boolean isReady(Server server) {
-    return server.label(FIRST_KEY).isEmpty()
+    return !isUnfinished(server)
         && key(server, HOST_KEY).isPresent()
         && Address.parse(server.address()).filter(Address::isOfAHost).isPresent();
   }

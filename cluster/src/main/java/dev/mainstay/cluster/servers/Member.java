@@ -7,11 +7,19 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.SshSpec;
+import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
+import java.util.Objects;
 import java.util.Optional;
 
-/** What a node of a group has of its own. {@code sshAddress} may be empty. */
-public record Member(NodeName name, Address address, String sshAddress, String hostKey) {
+/** What a node of a group has of its own. {@code sshAddress} and {@code serverId} may be empty. */
+public record Member(
+    NodeName name, Address address, String sshAddress, String hostKey, String serverId) {
+  public Member {
+    // Release 0.2.0 has stored members without this field.
+    serverId = Objects.requireNonNullElse(serverId, "");
+  }
+
   /** {@code server} must be ready. */
   public static Member of(Server server) {
     return of(server, Labels.key(server, Labels.HOST_KEY).orElseThrow());
@@ -22,7 +30,8 @@ public record Member(NodeName name, Address address, String sshAddress, String h
         Labels.node(server),
         new Address(server.address()),
         Address.parse(server.sshAddress()).map(Address::value).orElse(""),
-        hostKey);
+        hostKey,
+        server.id());
   }
 
   static Member of(NodeSpec node) {
@@ -30,7 +39,8 @@ public record Member(NodeName name, Address address, String sshAddress, String h
         node.name(),
         node.address(),
         node.ssh().address().orElse(""),
-        node.ssh().hostKey().orElse(""));
+        node.ssh().hostKey().orElse(""),
+        NodeGroup.serverId(node));
   }
 
   /** A name alone proves nothing. */
@@ -43,7 +53,7 @@ public record Member(NodeName name, Address address, String sshAddress, String h
   public NodeSpec in(ClusterSpec file) {
     NodeSpec node =
         NodeGroups.groupOf(file, name)
-            .map(group -> group.node(name))
+            .map(group -> group.node(name, serverId))
             .orElseGet(() ->
                 new NodeSpec(
                     name, Role.WORKER, address, file.masters().getFirst().ssh().ofAnotherHost()));

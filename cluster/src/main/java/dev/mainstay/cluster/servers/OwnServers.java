@@ -194,6 +194,11 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
     return server.isPresent();
   }
 
+  /** Records that the removal of the server's node cannot be undone any more. */
+  public void markAsLeaving(Server server) throws InterruptedException {
+    label(server, Labels.LEAVING, "true");
+  }
+
   /** False if it was already gone. */
   public boolean delete(Server server) throws InterruptedException {
     Optional<Server> current = read(server);

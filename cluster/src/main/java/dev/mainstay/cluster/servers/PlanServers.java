@@ -1,11 +1,14 @@
 package dev.mainstay.cluster.servers;
 
+import dev.mainstay.cluster.nodes.gate.Removal;
+import dev.mainstay.cluster.nodes.gate.Removal.Cause;
 import dev.mainstay.cluster.providers.Offer;
 import dev.mainstay.cluster.providers.ProviderFailures;
 import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.cluster.servers.ServerPlan.Creation;
 import dev.mainstay.cluster.servers.ServerPlan.Replacement;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.MachineSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.provider.NodeGroup;
@@ -13,32 +16,42 @@ import dev.mainstay.model.provider.NodeGroups;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Mutable: plans the servers of one cluster. The same inventory always gives the same names, so a
- * repeated order is recognized.
+ * repeated order is recognized. Its departures are proposals, on which the removal gate decides.
  */
 public final class PlanServers {
   private final ClusterSpec file;
   private final Inventory inventory;
   private final Prices prices;
+  private final Map<String, List<String>> data;
   private final Set<NodeName> takenNames = new HashSet<>();
   private final List<Server> kept = new ArrayList<>();
   private final List<Creation> creations = new ArrayList<>();
+  private final Map<Server, Departure> departures = new HashMap<>();
   private final List<Replacement> replacements = new ArrayList<>();
+  private Optional<Failure> shortage = Optional.empty();
+  private boolean isShort;
 
-  public PlanServers(ClusterSpec file, Inventory inventory, Prices prices) {
+  /** {@code data} has what is lost with each server, by its ID. */
+  public PlanServers(
+      ClusterSpec file, Inventory inventory, Prices prices, Map<String, List<String>> data) {
     this.file = file;
     this.inventory = inventory;
     this.prices = prices;
+    this.data = data;
     inventory.servers().forEach(server -> takenNames.add(Labels.node(server)));
   }
 
@@ -57,13 +70,19 @@ public final class PlanServers {
         .filter(server -> Labels.isReady(server) && !isMember(server))
         .map(Member::of)
         .forEach(members::add);
-    return new ServerPlan(
-        members,
-        creations,
+    Stream<Departure> lost =
+        inventory.unlisted().stream()
+            .map(name ->
+                new Departure(
+                    new Removal(name, Cause.LOST, false, List.of()),
+                    Optional.empty(),
+                    Optional.empty()));
+    Stream<Departure> unused =
         inventory.withMembers(members).unused(file).stream()
             .filter(server -> !kept.contains(server))
-            .toList(),
-        replacements);
+            .map(server -> departures.getOrDefault(server, unwanted(server)));
+    return new ServerPlan(
+        members, creations, Stream.concat(lost, unused).toList(), replacements, shortage, isShort);
   }
 
   /** Plans only the successor of a dead node, and leaves {@code reserved} servers alone. */
@@ -79,9 +98,11 @@ public final class PlanServers {
             .toList();
     return new ServerPlan(
         inventory.members(),
-        List.of(next(group, usableNewcomers(group, reserved), locations(others))),
+        next(group, usableNewcomers(group, reserved), locations(others)).stream().toList(),
         List.of(),
-        List.of());
+        List.of(),
+        shortage,
+        shortage.isPresent());
   }
 
   private void plan(NodeGroup group, Set<NodeName> removed, Set<NodeName> replaced) {
@@ -90,45 +111,102 @@ public final class PlanServers {
             replaced.isEmpty()
                 ? Labels.isOutdated(server, NodeGroups.machineOf(file, group))
                 : replaced.contains(Labels.node(server));
-    List<Server> newcomers =
-        usableNewcomers(
-            group, Stream.concat(removed.stream(), replaced.stream()).collect(Collectors.toSet()));
-    Stream<Server> members =
+    List<Server> members =
         inventory.members().stream()
             .filter(member ->
                 group.has(member.name()) && !inventory.unreachable().contains(member.name()))
-            .flatMap(member -> inventory.serverOf(member).stream());
-    List<Server> chosen =
-        Stream.concat(members, newcomers.stream())
-            .sorted(
-                Comparator.comparing((Server server) -> removed.contains(Labels.node(server)))
-                    .thenComparing(server -> !isMember(server))
-                    .thenComparing(server -> server.hasState("off"))
-                    .thenComparing(isOutdated::test)
-                    // An interrupted replacement leaves one node too many: the oldest outdated one.
-                    .thenComparingInt(server ->
-                        group.numberOf(Labels.node(server)) * (isOutdated.test(server) ? -1 : 1)))
-            .limit(group.count())
-            .toList();
-    kept.addAll(chosen);
-    newcomers.removeAll(chosen);
-    chosen.stream()
-        .filter(server -> !isMember(server) && !Labels.isReady(server))
-        .forEach(server -> creations.add(begun(group, server)));
-    List<String> locations = locations(chosen);
-    for (int size = chosen.size(); size < group.count(); size++) {
-      creations.add(next(group, newcomers, locations));
+            .flatMap(member -> inventory.serverOf(member).stream())
+            .filter(server -> !Labels.isLeaving(server))
+            .collect(Collectors.toCollection(ArrayList::new));
+    shrink(group, members, removed, isOutdated);
+    kept.addAll(members);
+
+    List<Server> newcomers =
+        usableNewcomers(
+            group, Stream.concat(removed.stream(), replaced.stream()).collect(Collectors.toSet()));
+    List<String> locations = locations(members);
+    for (int size = members.size(); size < group.count(); size++) {
+      Optional<Creation> next = next(group, newcomers, locations);
+      isShort |= next.isEmpty();
+      next.flatMap(Creation::begun).ifPresent(kept::add);
+      next.filter(one -> one.begun().filter(Labels::isReady).isEmpty()).ifPresent(creations::add);
     }
-    for (Server old : chosen.stream().filter(isOutdated).toList().reversed()) {
+
+    members.sort(
+        Comparator.comparing(this::hasData)
+            .thenComparingInt(server -> group.numberOf(Labels.node(server))));
+    for (Server old : members.stream().filter(isOutdated).toList()) {
       locations.remove(old.location());
-      replacements.add(new Replacement(Labels.node(old), old, next(group, newcomers, locations)));
+      next(group, newcomers, locations)
+          .ifPresent(successor ->
+              replacements.add(
+                  new Replacement(
+                      departure(old, Cause.REPLACED, Optional.of(successor.name())), successor)));
     }
+  }
+
+  /** Removes servers from {@code members} until the group has its count. */
+  private void shrink(
+      NodeGroup group, List<Server> members, Set<NodeName> removed, Predicate<Server> isOutdated) {
+    ToIntFunction<Server> number = server -> group.numberOf(Labels.node(server));
+    while (members.size() > group.count()) {
+      // Only an interrupted replacement leaves more members than the count that was applied.
+      Predicate<Server> isReplaced =
+          isOutdated.and(_ -> members.size() > inventory.appliedCount(group));
+      List<String> locations = locations(members);
+      Server first =
+          Collections.max(
+              members,
+              Comparator.comparing((Server server) -> removed.contains(Labels.node(server)))
+                  .thenComparing(isReplaced::test)
+                  .thenComparing(server -> !hasData(server))
+                  .thenComparing(server -> server.hasState("off"))
+                  .thenComparing(isOutdated::test)
+                  .thenComparingInt(server -> Collections.frequency(locations, server.location()))
+                  .thenComparingInt(
+                      server -> number.applyAsInt(server) * (isOutdated.test(server) ? -1 : 1)));
+      Cause cause = isReplaced.test(first) ? Cause.REPLACED : Cause.SURPLUS;
+      members.remove(first);
+      Optional<NodeName> successor =
+          members.stream()
+              .filter(server ->
+                  cause == Cause.REPLACED && number.applyAsInt(server) > number.applyAsInt(first))
+              .max(Comparator.comparingInt(number))
+              .map(Labels::node);
+      departures.put(first, departure(first, cause, successor));
+    }
+  }
+
+  /** The departure of a server that no group has considered. */
+  private Departure unwanted(Server server) {
+    if (!isMember(server)) {
+      return Departure.stray(server, dataOf(server));
+    }
+    return departure(
+        server, Labels.isLeaving(server) ? Cause.BEGUN : Cause.SURPLUS, Optional.empty());
+  }
+
+  private Departure departure(Server server, Cause cause, Optional<NodeName> successor) {
+    boolean isServing = cause != Cause.BEGUN && !inventory.isDown(Labels.node(server));
+    return new Departure(
+        new Removal(Labels.node(server), cause, isServing, dataOf(server)),
+        Optional.of(server),
+        successor);
+  }
+
+  private List<String> dataOf(Server server) {
+    return data.getOrDefault(server.id(), List.of());
+  }
+
+  private boolean hasData(Server server) {
+    return !dataOf(server).isEmpty();
   }
 
   private List<Server> usableNewcomers(NodeGroup group, Set<NodeName> excluded) {
     return inventory.newcomers(file, group).stream()
         .filter(server ->
             !excluded.contains(Labels.node(server))
+                && !Labels.isLeaving(server)
                 && !Labels.isOutdated(server, NodeGroups.machineOf(file, group))
                 && !(Labels.isReady(server) && server.hasState("off")))
         .collect(Collectors.toCollection(ArrayList::new));
@@ -142,18 +220,15 @@ public final class PlanServers {
     return servers.stream().map(Server::location).collect(Collectors.toCollection(ArrayList::new));
   }
 
-  private static Creation begun(NodeGroup group, Server server) {
-    return new Creation(Labels.node(server), group, Optional.of(server), List.of());
-  }
-
   /**
    * Takes a newcomer or plans an order, and adds its location to those that are {@code used}.
-   * Spreading matters more than the type.
+   * Spreading matters more than the type. Empty if all choices are sold out.
    */
-  private Creation next(NodeGroup group, List<Server> newcomers, List<String> used) {
+  private Optional<Creation> next(NodeGroup group, List<Server> newcomers, List<String> used) {
     if (!newcomers.isEmpty()) {
-      used.add(newcomers.getFirst().location());
-      return begun(group, newcomers.removeFirst());
+      Server server = newcomers.removeFirst();
+      used.add(server.location());
+      return Optional.of(new Creation(Labels.node(server), group, Optional.of(server), List.of()));
     }
     MachineSpec machine = NodeGroups.machineOf(file, group);
     List<Offer> offers =
@@ -165,21 +240,24 @@ public final class PlanServers {
             .sorted(Comparator.comparingInt(offer -> Collections.frequency(used, offer.location())))
             .toList();
     if (offers.isEmpty()) {
-      throw ProviderFailures.soldOut(
-          "the group %s asks for %s in %s, but the provider offers %s in %s"
-              .formatted(
-                  group.name(),
-                  machine.types(),
-                  machine.locations(),
-                  available(Offer::type),
-                  available(Offer::location)));
+      shortage =
+          Optional.of(
+              ProviderFailures.soldOut(
+                  "the group %s asks for %s in %s, but the provider offers %s in %s"
+                      .formatted(
+                          group.name(),
+                          machine.types(),
+                          machine.locations(),
+                          available(Offer::type),
+                          available(Offer::location))));
+      return Optional.empty();
     }
     used.add(offers.getFirst().location());
     int number = inventory.lastOf(file, group) + 1;
     while (!takenNames.add(group.nodeName(number))) {
       number++;
     }
-    return new Creation(group.nodeName(number), group, Optional.empty(), offers);
+    return Optional.of(new Creation(group.nodeName(number), group, Optional.empty(), offers));
   }
 
   private List<String> available(Function<Offer, String> property) {

@@ -33,10 +33,13 @@ public record ServerHealth(ClusterSpec file, Inventory inventory) {
 
   public List<Problem> problems(Prices prices) {
     if (!inventory.doubt().isEmpty()) {
-      return List.of(inventory.refusal().asProblem().asWarning());
+      return Stream.concat(Stream.of(inventory.refusal()), inventory.unproven(file).stream())
+          .map(failure -> failure.asProblem().asWarning())
+          .toList();
     }
     List<Problem> problems =
-        new ArrayList<>(strays().stream().map(server -> stray(server, prices)).toList());
+        new ArrayList<>(strays().stream().map(server -> stray(server, prices, List.of())).toList());
+    inventory.unproven(file).ifPresent(why -> problems.add(why.asProblem().asWarning()));
     for (Member member : inventory.members()) {
       Optional<Server> server = inventory.serverOf(member);
       if (server.isEmpty()) {
@@ -63,11 +66,14 @@ public record ServerHealth(ClusterSpec file, Inventory inventory) {
     return problems;
   }
 
-  public static Problem stray(Server server, Prices prices) {
+  /** {@code data} is what the server is known to have. */
+  public static Problem stray(Server server, Prices prices, List<String> data) {
     return Problem.warning(
         ServerError.SERVER_STRAY,
         server.label(Labels.NODE),
-        prices.describe(server) + " is not a node of the cluster",
+        prices.describe(server)
+            + " is not a node of the cluster"
+            + (data.isEmpty() ? "" : ", and has " + String.join(", ", data)),
         Message.of(
             "If an apply was interrupted, run it again. If the server was once a node, its disk may"
                 + " hold data. To delete both, run %s.",

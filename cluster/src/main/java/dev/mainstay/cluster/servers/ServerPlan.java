@@ -10,21 +10,24 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
  * The changes that give a cluster the servers that its file asks for.
  *
- * @param members the nodes of the groups for an ordinary apply: all ready servers that are not
- *     deleted
+ * @param members the nodes of the groups for an ordinary apply: all ready servers that stay
+ * @param shortage why a server that the file asks for cannot be ordered
+ * @param isShort whether a group stays below its count because of that
  */
 public record ServerPlan(
     List<Member> members,
     List<Creation> creations,
-    List<Server> deletions,
-    List<Replacement> replacements) {
+    List<Departure> departures,
+    List<Replacement> replacements,
+    Optional<Failure> shortage,
+    boolean isShort) {
   /**
    * A server to create.
    *
@@ -35,7 +38,15 @@ public record ServerPlan(
       NodeName name, NodeGroup group, Optional<Server> begun, List<Offer> offers) {}
 
   /** The successor joins before the old node leaves. */
-  public record Replacement(NodeName node, Server old, Creation successor) {}
+  public record Replacement(Departure departure, Creation successor) {
+    public NodeName node() {
+      return departure.node();
+    }
+
+    public Server old() {
+      return departure.server().orElseThrow();
+    }
+  }
 
   /** The nodes whose servers are created and deleted, and the monthly list price if it is known. */
   public record Summary(
@@ -61,28 +72,65 @@ public record ServerPlan(
     }
   }
 
-  public boolean isEmpty() {
-    return creations.isEmpty() && deletions.isEmpty() && replacements.isEmpty();
+  /** A plan that changes no server. */
+  public static ServerPlan keeping(List<Member> members) {
+    return new ServerPlan(members, List.of(), List.of(), List.of(), Optional.empty(), false);
   }
 
-  /** The same, but it deletes only the servers of the {@code confirmed} nodes. */
-  public ServerPlan deletingOnly(Set<NodeName> confirmed) {
+  public boolean isEmpty() {
+    return creations.isEmpty() && departures.isEmpty() && replacements.isEmpty();
+  }
+
+  /** The departures, including those of the replacements. */
+  public Stream<Departure> removals() {
+    return Stream.concat(departures.stream(), replacements.stream().map(Replacement::departure));
+  }
+
+  /** The servers that an ordinary apply deletes. */
+  public List<Server> deletions() {
+    return departures.stream().flatMap(departure -> departure.server().stream()).toList();
+  }
+
+  /** The same with only the removals that are {@code allowed}. The other members stay. */
+  public ServerPlan removingOnly(Predicate<Departure> allowed, Inventory inventory) {
+    List<Departure> held = departures.stream().filter(allowed.negate()).toList();
+    Stream<Member> staying =
+        inventory.members().stream()
+            .filter(member ->
+                members.contains(member)
+                    || held.stream()
+                        .anyMatch(one ->
+                            one.node().equals(member.name())
+                                && one.server().equals(inventory.serverOf(member))));
+    return new ServerPlan(
+        Stream.concat(staying, members.stream()).distinct().toList(),
+        creations,
+        departures.stream().filter(allowed).toList(),
+        replacements.stream().filter(one -> allowed.test(one.departure())).toList(),
+        shortage,
+        isShort);
+  }
+
+  /** The same without any server that is still to be created, because of {@code why}. */
+  public ServerPlan withoutCreations(Failure why) {
     return new ServerPlan(
         members,
-        creations,
-        deletions.stream().filter(server -> confirmed.contains(Labels.node(server))).toList(),
-        replacements);
+        List.of(),
+        departures,
+        List.of(),
+        Optional.of(why),
+        isShort || !creations.isEmpty());
   }
 
-  List<Creation> orders() {
+  /** The servers that are not ordered yet. */
+  public List<Creation> orders() {
     return Stream.concat(creations.stream(), replacements.stream().map(Replacement::successor))
         .filter(creation -> creation.begun().isEmpty())
         .toList();
   }
 
   public Summary summary(Inventory inventory, Prices prices) {
-    List<Server> deleted =
-        Stream.concat(deletions.stream(), replacements.stream().map(Replacement::old)).toList();
+    List<Server> deleted = removals().flatMap(departure -> departure.server().stream()).toList();
     return new Summary(
         orders().stream().map(order -> order.name().value()).toList(),
         deleted.stream().map(server -> server.label(Labels.NODE)).toList(),
@@ -97,36 +145,37 @@ public record ServerPlan(
   }
 
   /**
-   * The same without the alternative offers that could exceed {@code maxMonthly}.
-   *
-   * @throws Failure.Refused if the first choices exceed it
+   * The same without the alternative offers that could exceed {@code maxMonthly}. If the first
+   * choices exceed it, nothing is ordered.
    */
   public ServerPlan within(Optional<Integer> maxMonthly, Inventory inventory, Prices prices) {
     if (maxMonthly.isEmpty() || orders().isEmpty()) {
       return this;
     }
     Optional<BigDecimal> after = summary(inventory, prices).after();
-    BigDecimal slack =
+    Optional<BigDecimal> left =
         after
             .map(BigDecimal.valueOf(maxMonthly.get())::subtract)
-            .filter(left -> left.signum() >= 0)
-            .orElseThrow(() ->
-                new Failure.Refused(
-                    ServerError.MONTHLY_LIMIT_EXCEEDED,
-                    "provider.maxMonthly is %d, but %s"
-                        .formatted(
-                            maxMonthly.get(),
-                            after
-                                .map(price ->
-                                    "the servers would cost "
-                                        + price
-                                        + " "
-                                        + prices.currency()
-                                        + " a month")
-                                .orElse("the provider does not give a price for every server")),
-                    "No server was created. Raise or remove the limit, ask for less, or delete"
-                        + " stray servers."))
-            .divide(BigDecimal.valueOf(orders().size()), RoundingMode.DOWN);
+            .filter(rest -> rest.signum() >= 0);
+    if (left.isEmpty()) {
+      return withoutCreations(
+          new Failure.Refused(
+              ServerError.MONTHLY_LIMIT_EXCEEDED,
+              "provider.maxMonthly is %d, but %s"
+                  .formatted(
+                      maxMonthly.get(),
+                      after
+                          .map(price ->
+                              "the servers would cost "
+                                  + price
+                                  + " "
+                                  + prices.currency()
+                                  + " a month")
+                          .orElse("the provider does not give a price for every server")),
+              "No server was created. Raise or remove the limit, ask for less, or delete stray"
+                  + " servers."));
+    }
+    BigDecimal slack = left.get().divide(BigDecimal.valueOf(orders().size()), RoundingMode.DOWN);
     UnaryOperator<Creation> limited =
         creation ->
             new Creation(
@@ -151,9 +200,11 @@ public record ServerPlan(
     return new ServerPlan(
         members,
         creations.stream().map(limited).toList(),
-        deletions,
+        departures,
         replacements.stream()
-            .map(one -> new Replacement(one.node(), one.old(), limited.apply(one.successor())))
-            .toList());
+            .map(one -> new Replacement(one.departure(), limited.apply(one.successor())))
+            .toList(),
+        shortage,
+        isShort);
   }
 }

@@ -141,29 +141,35 @@ public record ServerSteps(OwnServers servers, Prices prices) {
     }
   }
 
-  /** The step of an apply that deletes a server after its node has left. */
-  public Step<Action> deletion(Server server) {
-    return deletion(server, new DeleteServer(servers, server));
-  }
-
-  private Step<Action> deletion(Server server, Action action) {
+  /** The step that deletes a server with the {@code data} that is lost with it. */
+  public Step<Action> deletion(Server server, List<String> data, Action action) {
     String node = server.label(Labels.NODE);
     // Two servers can have the label of one node.
     return new Step<>(
         DELETE + "/" + node + "/" + server.id(),
         node,
         ServerReason.SERVER_UNWANTED,
-        "delete " + prices.describe(server) + " with its disk",
+        "delete " + describe(server, data),
         Disruption.NODE,
         Set.of(),
         action);
   }
 
+  /** What is lost with the server. */
+  public String describe(Server server, List<String> data) {
+    return prices.describe(server)
+        + " with its disk"
+        + (data.isEmpty() ? "" : ", including " + String.join(", ", data));
+  }
+
   /** The plan that deletes everything. */
-  public Plan<Action> destruction(List<Server> all, List<Resource> resources) {
+  public Plan<Action> destruction(List<Departure> all, List<Resource> resources) {
     List<Step<Action>> steps = new ArrayList<>();
-    all.forEach(
-        server -> steps.add(deletion(server, (ServerAction) (_, _) -> servers.delete(server))));
+    for (Departure one : all) {
+      Server server = one.server().orElseThrow();
+      steps.add(
+          deletion(server, one.removal().data(), (ServerAction) (_, _) -> servers.delete(server)));
+    }
     Set<String> deletions = ids(steps);
     resources.forEach(resource ->
         steps.add(

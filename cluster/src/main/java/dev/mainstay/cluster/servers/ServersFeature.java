@@ -3,34 +3,44 @@ package dev.mainstay.cluster.servers;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.PlanInput;
-import dev.mainstay.cluster.pipeline.PlanTask;
-import dev.mainstay.cluster.pipeline.Planning;
-import dev.mainstay.cluster.pipeline.Section;
-import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.engine.Step;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.Setting;
 import dev.mainstay.model.provider.ProviderAccess;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Adds to plans and to the status what is known about the servers. They are found earlier, because
  * they determine the nodes.
  */
 public final class ServersFeature implements Feature {
-  /** The {@code deletions} run after all other steps. */
+  /**
+   * What is known about the servers.
+   *
+   * @param isPending whether they still differ from the cluster file after this plan
+   */
   public record Findings(
-      List<Problem> warnings, List<Step<Action>> deletions, Optional<ServerPlan.Summary> summary) {
+      List<Problem> warnings, Optional<ServerPlan.Summary> summary, boolean isPending) {
     public static Findings of(List<Problem> warnings) {
-      return new Findings(warnings, List.of(), Optional.empty());
+      return new Findings(warnings, Optional.empty(), false);
     }
   }
 
   /** No file can set it. */
   public static final Setting<Findings> FINDINGS =
       Setting.of("findings about servers", Findings.of(List.of()));
+
+  /** Refuses to change a cluster that {@code spec} may not mean. */
+  public static void refuseUnproven(ClusterSpec spec) {
+    for (Problem warning : spec.get(FINDINGS).warnings()) {
+      if (warning.code() == ServerError.SERVERS_NOT_PROVEN) {
+        throw new Failure.Refused(
+            warning.code(), warning.where(), warning.what(), warning.remedy());
+      }
+    }
+  }
 
   @Override
   public List<Problem> warnings(PlanInput input) {
@@ -55,27 +65,5 @@ public final class ServersFeature implements Feature {
   @Override
   public List<Problem> assess(ClusterState cluster) {
     return cluster.spec().get(FINDINGS).warnings();
-  }
-
-  /**
-   * Creations and replacements are plans of their own. Their phases are declared for {@code
-   * --only}.
-   */
-  @Override
-  public List<PlanTask> tasks() {
-    return List.of(
-        new PlanTask(Section.SPARES, ServersFeature::delete)
-            .when(Planning::knowsApi)
-            .phase(ServerSteps.CREATE, "")
-            .phase(ServerSteps.REPLACE, "")
-            .phase(ServerSteps.DELETE, "delete the servers that are no longer needed"));
-  }
-
-  private static void delete(Planning plan) {
-    Set<String> all = plan.draft().ids();
-    plan.spec()
-        .get(FINDINGS)
-        .deletions()
-        .forEach(step -> plan.draft().add(ServerSteps.DELETE, step.alsoAfter(all)));
   }
 }

@@ -72,7 +72,7 @@ final class FailedReadsIT extends ScriptSandbox {
         "nodes/settings/edits",
         "changes/admission",
         "addons/local-volumes",
-        "spares/definitions",
+        "nodes/data/definitions",
         "lock/members",
         "observe/deleted-nodes",
         "nodes/drain/budgets",

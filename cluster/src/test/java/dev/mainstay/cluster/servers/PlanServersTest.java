@@ -1,7 +1,6 @@
 package dev.mainstay.cluster.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.providers.Offer;
 import dev.mainstay.cluster.providers.Provider;
@@ -15,6 +14,7 @@ import dev.mainstay.ssh.GeneratedKey;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +36,7 @@ final class PlanServersTest {
 
   private final List<Server> servers = new ArrayList<>();
   private final List<Member> members = new ArrayList<>();
+  private final Map<String, List<String>> data = new HashMap<>();
   private int last;
 
   private static Offer offer(String type, String location, int price) {
@@ -88,7 +89,7 @@ final class PlanServersTest {
   }
 
   private ServerPlan plan(ClusterSpec file, String... removed) {
-    return new PlanServers(file, inventory(), PRICES)
+    return new PlanServers(file, inventory(), PRICES, data)
         .plan(Stream.of(removed).map(NodeName::new).collect(Collectors.toSet()), Set.of());
   }
 
@@ -129,9 +130,9 @@ final class PlanServersTest {
   void theLimitAlsoCoversAlternativesAndTheDeadServerOfARepair() {
     running("a", "b", "c");
     ServerPlan repair =
-        new PlanServers(file("old", "masters: 3"), inventory(), PRICES)
+        new PlanServers(file("old", "masters: 3"), inventory(), PRICES, data)
             .successorOf(new NodeName("m2"), Set.of());
-    assertThatThrownBy(() -> repair.within(Optional.of(19), inventory(), PRICES))
+    assertThat(repair.within(Optional.of(19), inventory(), PRICES).shortage().orElseThrow())
         .hasMessageContaining("20.00 EUR");
     assertThat(repair.within(Optional.of(34), inventory(), PRICES).creations().getFirst().offers())
         .first()
@@ -203,7 +204,7 @@ final class PlanServersTest {
     running("a", "b", "c");
     Supplier<ServerPlan> plan =
         () ->
-            new PlanServers(file("new", "masters: 3"), inventory(), PRICES)
+            new PlanServers(file("new", "masters: 3"), inventory(), PRICES, data)
                 .plan(Set.of(), Set.of(new NodeName("m2")));
     assertThat(plan.get().replacements()).extracting(one -> one.old().name()).containsExactly("m2");
     members.add(Member.of(create(4, "b", "new")));

@@ -381,10 +381,10 @@ final class ProviderFaultsIT {
     Inventory inventory = provided.inventory(Set.of());
     Prices prices = provided.pricesIfAvailable();
     ServerPlan plan =
-        new PlanServers(provided.file(), inventory, prices)
+        new PlanServers(provided.file(), inventory, prices, Map.of())
             .successorOf(new NodeName("m3"), Set.of());
     provided
-        .steps(inventory.id(), prices)
+        .steps(inventory, prices)
         .create(
             plan.creations().getFirst(), () -> hosts, FirstBoot.TIMEOUT, _ -> {}, new StopSignal());
     hosts.isApiDown = true;

@@ -7,6 +7,7 @@ import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
 import java.util.HashMap;
 import java.util.List;
@@ -96,7 +97,9 @@ public record Change(Kind kind, String node, String from, String to) {
                               dead ->
                                   NodeGroups.groupOf(spec, spare.name())
                                       .map(group ->
-                                          group.node(spare.name()).at(spare.address(), spare.ssh()))
+                                          group
+                                              .node(spare.name(), NodeGroup.serverId(spare))
+                                              .at(spare.address(), spare.ssh()))
                                       .orElseGet(() -> successor(dead, spare))))
                       .withSpares(
                           spec.spares().stream().filter(other -> !other.equals(spare)).toList()))

@@ -1,7 +1,10 @@
 package dev.mainstay.model.provider;
 
+import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -11,6 +14,7 @@ import java.util.regex.Pattern;
  * @param template has the name of the group, and no address
  */
 public record NodeGroup(NodeSpec template, int count) {
+  private static final String SERVER_ID = "mainstay.dev/server-id";
   private static final String NUMBER = "[1-9][0-9]{0,5}";
   private static final Pattern MEMBER = Pattern.compile("(.*\\D)(" + NUMBER + ")");
 
@@ -39,12 +43,29 @@ public record NodeGroup(NodeSpec template, int count) {
 
   /** A node of this group whose server is not known. */
   public NodeSpec node(NodeName name) {
+    return node(name, "");
+  }
+
+  /** The ID of the server of {@code node} at its provider; empty if that is not known. */
+  public static String serverId(NodeSpec node) {
+    return node.marks().annotations().getOrDefault(SERVER_ID, "");
+  }
+
+  /** The annotation that stores {@code serverId} with its node. */
+  public static NodeMarks marks(String serverId) {
+    return serverId.isEmpty()
+        ? NodeMarks.NONE
+        : new NodeMarks(Map.of(), Map.of(SERVER_ID, serverId), Optional.empty());
+  }
+
+  /** A node of this group on the server with that ID, but without its address. */
+  public NodeSpec node(NodeName name, String serverId) {
     return new NodeSpec(
         name,
         template.role(),
         template.address(),
         template.ssh(),
-        template.marks(),
+        template.marks().overriddenBy(marks(serverId)),
         template.pool(),
         template.settings(),
         template.replacement());

@@ -7,10 +7,16 @@ import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
 import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
 import dev.mainstay.cluster.autopilot.run.LocatedCluster;
 import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.cluster.nodes.gate.Consent;
+import dev.mainstay.cluster.nodes.gate.Removal;
+import dev.mainstay.cluster.nodes.gate.RemovalGate;
+import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
@@ -19,7 +25,9 @@ import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
 import dev.mainstay.operations.servers.ProvidedCluster;
 import dev.mainstay.ssh.Hosts;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -48,6 +56,7 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
       TaskPlans plans = plans(hosts);
       try (ClusterLock lock = plans.target().lock(plans.hosts())) {
         lock.requireMajority();
+        refuseDuringDoubt(plans);
         TaskRun run = new TaskRun(plans, lock, observer, stop);
         Optional<CreateSuccessor> creation = creation(plans);
         RunResult result =
@@ -56,6 +65,27 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
         new LogbookCache(cluster.home()).refresh(plans.hosts(), plans.target().spec());
         return result;
       }
+    }
+  }
+
+  /** Autopilot has found no data on the dead nodes. An action that has begun is finished. */
+  private void refuseDuringDoubt(TaskPlans plans) throws InterruptedException {
+    List<Removal> removals =
+        task.changes().stream()
+            .filter(change -> change.kind() == Change.Kind.REPLACE)
+            .filter(change -> !plans.applied().logbook().retired().contains(change.node()))
+            .filter(change -> NodeGroups.isInGroup(plans.target().spec(), change.nodeName()))
+            .map(change -> new Removal(change.nodeName(), Removal.Cause.DEAD, false, List.of()))
+            .toList();
+    if (removals.isEmpty()) {
+      return;
+    }
+    Inventory inventory = ProvidedCluster.of(cluster).orElseThrow().inventory(Set.of());
+    RemovalGate gate =
+        new RemovalGate(
+            new Consent(Consent.Level.YES, Set.of()), !inventory.doubt().isEmpty(), false);
+    if (!removals.stream().allMatch(gate::allows)) {
+      throw inventory.refusal();
     }
   }
 

@@ -28,6 +28,7 @@ import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.servers.ProvidedCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -45,10 +46,13 @@ record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead)
     ClusterSpec applied = withOwnLogin(plans.target().spec());
     Prices prices = Prices.query(provided.provider(), applied);
     ServerPlan servers =
-        new PlanServers(applied, inventory, prices)
+        new PlanServers(applied, inventory, prices, Map.of())
             .successorOf(
                 dead, applied.machines().stream().map(NodeSpec::name).collect(Collectors.toSet()))
             .within(applied.get(NodeGroups.KEY).maxMonthly(), inventory, prices);
+    if (servers.shortage().isPresent()) {
+      throw servers.shortage().get();
+    }
     ServerPlan.Creation creation = servers.creations().getFirst();
     ServerSteps steps =
         new ServerSteps(new OwnServers(provided.provider(), applied, inventory.id()), prices);

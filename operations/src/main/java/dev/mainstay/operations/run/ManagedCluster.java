@@ -3,6 +3,7 @@ package dev.mainstay.operations.run;
 import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.engine.Runs;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterHome;
@@ -44,6 +45,7 @@ public record ManagedCluster(
 
   /** Takes the cluster lock for this process. The caller closes it. */
   public ClusterLock lock(Hosts hosts) throws InterruptedException {
+    ServersFeature.refuseUnproven(spec);
     OutdatedFile.refuseIfLost(hosts, spec, home());
     return ClusterLock.take(spec, hosts, Owner.thisProcess(clock), clock);
   }

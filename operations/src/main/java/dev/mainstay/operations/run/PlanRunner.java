@@ -1,6 +1,7 @@
 package dev.mainstay.operations.run;
 
 import dev.mainstay.cluster.changes.ApplyChanges;
+import dev.mainstay.cluster.nodes.gate.Consent;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Journal;
 import dev.mainstay.engine.RunListener;
@@ -49,12 +50,21 @@ public final class PlanRunner {
 
   /** Whether a person reviews the next plan. */
   public boolean isReviewed() {
-    return !(approval instanceof Approval.Automatic);
+    return consent() == Consent.Level.REVIEWED;
+  }
+
+  /** How the next plan is confirmed. */
+  public Consent.Level consent() {
+    return switch (approval) {
+      case Approval.Unattended _ -> Consent.Level.NONE;
+      case Approval.Automatic _ -> Consent.Level.YES;
+      case Approval.Given _, Approval.Ask _ -> Consent.Level.REVIEWED;
+    };
   }
 
   /** Runs all later plans without asking, because the approved plan announced them. */
   public void approveRemainingPlans() {
-    approval = Approval.AUTOMATIC;
+    approval = Approval.UNATTENDED;
   }
 
   /** Later plans are for the same cluster with other nodes. */

@@ -2,8 +2,11 @@ package dev.mainstay.operations.servers;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.nodes.gate.Consent;
+import dev.mainstay.cluster.nodes.gate.RemovalGate;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.providers.Resource;
+import dev.mainstay.cluster.servers.Departure;
 import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.cluster.servers.Prices;
 import dev.mainstay.cluster.servers.ServerError;
@@ -30,8 +33,10 @@ import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Deletes every server and other resource that Mainstay has created for a cluster. */
 public final class DestroyOperation implements Operation {
@@ -85,7 +90,8 @@ public final class DestroyOperation implements Operation {
     ClusterSpec file = provided.file();
     refuseUnsafe(file, inventory);
     Prices prices = provided.pricesIfAvailable();
-    ServerSteps steps = provided.steps(inventory.id(), prices);
+    ServerSteps steps = provided.steps(inventory, prices);
+    List<Departure> departures = departures(inventory);
     List<Resource> resources = steps.servers().resources();
     // Forgetting a cluster needs a confirmation too, because the credentials may be those of
     // another project.
@@ -95,10 +101,10 @@ public final class DestroyOperation implements Operation {
                 && inventory.members().isEmpty()
                 && provided.unlistedLogins().isEmpty()
             ? new Plan<>(List.of())
-            : steps.destruction(inventory.servers(), resources);
+            : steps.destruction(departures, resources);
     Optional<ServerPlan.Summary> summary =
         Optional.of(
-                new ServerPlan(List.of(), List.of(), inventory.servers(), List.of())
+                new ServerPlan(List.of(), List.of(), departures, List.of(), Optional.empty(), false)
                     .summary(inventory, prices))
             .filter(_ -> !plan.isEmpty());
     List<String> costs = new ArrayList<>(provided.provider().otherCosts());
@@ -116,7 +122,7 @@ public final class DestroyOperation implements Operation {
                 + String.join(", ", costs)
                 + ".";
     return new Proposal(
-        file.with(ServersFeature.FINDINGS, new Findings(List.of(), List.of(), summary)),
+        file.with(ServersFeature.FINDINGS, new Findings(List.of(), summary, false)),
         plan,
         List.of(),
         List.of(),
@@ -130,19 +136,46 @@ public final class DestroyOperation implements Operation {
             mainstay("destroy")));
   }
 
-  private void refuseUnsafe(ClusterSpec file, Inventory inventory) throws InterruptedException {
+  /** Whoever confirms a destruction names all its servers. */
+  private List<Departure> departures(Inventory inventory) throws InterruptedException {
+    Map<String, List<String>> data = dataIfAvailable(inventory);
+    List<Departure> all =
+        inventory.servers().stream()
+            .map(server -> Departure.stray(server, data.getOrDefault(server.id(), List.of())))
+            .toList();
     // A cluster that is down may be destroyed, but not one whose listing is wrong.
-    if (!inventory.unreachable().containsAll(inventory.unlisted())
-        || (inventory.servers().isEmpty() && !inventory.doubt().isEmpty())) {
+    boolean isInDoubt =
+        !inventory.doubt().isEmpty()
+            && (inventory.state() == Inventory.State.RUNNING
+                || inventory.servers().isEmpty()
+                || !inventory.unreachable().containsAll(inventory.unlisted()));
+    RemovalGate gate =
+        new RemovalGate(
+            new Consent(
+                Consent.Level.YES, all.stream().map(Departure::node).collect(Collectors.toSet())),
+            isInDoubt,
+            false);
+    if ((all.isEmpty() && isInDoubt)
+        || !all.stream().map(Departure::removal).allMatch(gate::allows)) {
       throw inventory.refusal();
     }
-    if (!inventory.isProven() && !inventory.servers().isEmpty()) {
-      throw new Failure.Refused(
-          ServerError.SERVERS_NOT_PROVEN,
-          "Mainstay cannot log in to any server of cluster %s, so they may belong to another cluster of that name"
-              .formatted(file.name()),
-          "Nothing was deleted. If they are yours, set `provider.id` to %s."
-              .formatted(inventory.id()));
+    return all;
+  }
+
+  /** The confirmation covers all data, so an unhealthy cluster can be destroyed too. */
+  private Map<String, List<String>> dataIfAvailable(Inventory inventory)
+      throws InterruptedException {
+    try {
+      return provided.data(inventory, data -> data.on(inventory.servers()));
+    } catch (Failure _) {
+      return Map.of();
+    }
+  }
+
+  private void refuseUnsafe(ClusterSpec file, Inventory inventory) {
+    Optional<Failure> unproven = inventory.unproven(file);
+    if (unproven.isPresent()) {
+      throw unproven.get();
     }
     if (inventory.state() == Inventory.State.RUNNING
         && NodeGroups.listedNodes(file).stream().anyMatch(NodeSpec::isMaster)) {

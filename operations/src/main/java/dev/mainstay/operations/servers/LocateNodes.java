@@ -1,5 +1,7 @@
 package dev.mainstay.operations.servers;
 
+import dev.mainstay.cluster.servers.ServerError;
+import dev.mainstay.model.Failure;
 import dev.mainstay.operations.run.ManagedCluster;
 import java.time.Duration;
 
@@ -14,9 +16,28 @@ public final class LocateNodes {
    * {@code cluster} with the current nodes of its groups, if it has a provider. Every operation
    * needs this, except for an apply and a destruction.
    *
-   * @param maxAge how long an earlier result on this machine is reused
+   * @param maxAge how long an earlier result on this machine is reused. With zero, the provider has
+   *     only a few seconds to respond, and it is a failure if no master is known afterwards
    */
   public static ManagedCluster of(ManagedCluster cluster, Duration maxAge) {
     return ProvidedCluster.of(cluster).map(provided -> provided.located(maxAge)).orElse(cluster);
+  }
+
+  /**
+   * Makes this machine remember the nodes that the master at {@code address} knows, so that
+   * commands work without the provider.
+   */
+  public static void through(ManagedCluster cluster, String address) {
+    try {
+      ProvidedCluster.of(cluster)
+          .orElseThrow(() ->
+              new Failure.Usage(
+                  ServerError.NO_PROVIDER,
+                  "--master-address: the cluster file has no provider",
+                  "Leave the option out, because the cluster file has the addresses."))
+          .learnFrom(address);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -2,23 +2,26 @@ package dev.mainstay.operations.servers;
 
 import dev.mainstay.cluster.nodes.remove.KnownLogins;
 import dev.mainstay.cluster.providers.Provider;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.cluster.servers.Member;
 import dev.mainstay.cluster.servers.OwnServers;
 import dev.mainstay.cluster.servers.Prices;
 import dev.mainstay.cluster.servers.ProviderTypes;
+import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.cluster.servers.ServerHealth;
 import dev.mainstay.cluster.servers.ServerSteps;
 import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.cluster.servers.ServersFeature.Findings;
+import dev.mainstay.cluster.servers.StoredCluster;
 import dev.mainstay.cluster.servers.TakeInventory;
-import dev.mainstay.cluster.spares.FindNodeData;
+import dev.mainstay.cluster.servers.removal.ServerData;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Setting;
+import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.model.provider.ProviderAccess;
 import dev.mainstay.model.storage.WholeFile;
@@ -28,6 +31,7 @@ import dev.mainstay.ssh.KnownHosts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,19 +58,57 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
     Remembered known = remembered();
     try {
       if (Math.abs(cluster.clock().millis() - known.at()) >= maxAge.toMillis()) {
-        known = refresh(Set.of());
+        known = refresh(Set.of(), timeout(maxAge, known.inventory()));
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
+    Inventory inventory = known.inventory();
+    ClusterSpec current = inventory.current(cluster.spec());
+    if (maxAge.isZero()
+        && !inventory.doubt().isEmpty()
+        && !current.masters().getFirst().hasMachine()) {
+      throw withoutMasters(inventory);
+    }
     return cluster.with(
-        known
-            .inventory()
-            .current(cluster.spec())
+        current
             .with(
                 ServersFeature.FINDINGS,
                 Findings.of(new ServerHealth(file(), known.inventory()).problems(known.prices())))
             .with(AS_WRITTEN, Optional.of(file())));
+  }
+
+  /**
+   * A process that watches the cluster can wait. Without members, the listing is the only source.
+   */
+  private static Optional<Duration> timeout(Duration maxAge, Inventory remembered) {
+    return Optional.of(Duration.ofSeconds(remembered.members().isEmpty() ? 15 : 5))
+        .filter(_ -> maxAge.isZero());
+  }
+
+  /** The failure if neither the provider nor this machine knows a master. */
+  Failure withoutMasters(Inventory inventory) {
+    return new Failure.Failed(
+        ServerError.SERVERS_UNKNOWN,
+        "provider",
+        inventory.doubt() + "; the addresses of the nodes are therefore unknown",
+        "Fix the cause, and check that the credentials belong to the right project. If the cluster"
+            + " is running, add `--master-address ADDRESS` to the command.");
+  }
+
+  /** See {@link LocateNodes#through}. */
+  void learnFrom(String address) throws InterruptedException {
+    ClusterSpec file = file();
+    SshSpec login = file.masters().getFirst().ssh().ofAnotherHost();
+    // The key is pinned under this name only until the stored configuration provides all keys.
+    NodeName name = new NodeName("master-address");
+    KnownHosts known = new KnownHosts(cluster.home().knownHosts());
+    try (Hosts hosts = cluster.connect()) {
+      remember(
+          StoredCluster.of(file, hosts, NodeSpec.masterAt(name, address, login)).toRemember(file));
+    } finally {
+      known.forget(name);
+    }
   }
 
   /** An ID that was only guessed must not look like one that the user has set. */
@@ -88,7 +130,7 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
 
   /** See {@link TakeInventory#take}. */
   public Inventory inventory(Set<NodeName> suspects) throws InterruptedException {
-    return refresh(suspects).inventory();
+    return refresh(suspects, Optional.empty()).inventory();
   }
 
   /** Refuses unless the cluster is running and nothing in its inventory is in doubt. */
@@ -100,15 +142,18 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
     return inventory;
   }
 
-  private Remembered refresh(Set<NodeName> suspects) throws InterruptedException {
+  private Remembered refresh(Set<NodeName> suspects, Optional<Duration> timeout)
+      throws InterruptedException {
     Remembered before = remembered();
     Inventory inventory;
     try (Hosts hosts = cluster.connect()) {
-      inventory = new TakeInventory(file(), provider, hosts).take(before.inventory(), suspects);
+      inventory =
+          new TakeInventory(file(), provider, hosts, timeout).take(before.inventory(), suspects);
     }
     boolean needsPrices =
         !new ServerHealth(file(), inventory).strays().isEmpty()
-            && !inventory.equals(before.inventory());
+            && !(inventory.servers().equals(before.inventory().servers())
+                && !before.prices().offers().isEmpty());
     return write(
         new Remembered(
             inventory,
@@ -125,26 +170,26 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
     }
   }
 
-  public ServerSteps steps(String id, Prices prices) {
-    return new ServerSteps(new OwnServers(provider, file(), id), prices);
+  public ServerSteps steps(Inventory inventory, Prices prices) {
+    return new ServerSteps(
+        new OwnServers(provider, inventory.withHistory(file()), inventory.id()), prices);
   }
 
-  /** Describes the data that only the server of {@code member} has. */
-  public Optional<String> localData(Inventory inventory, NodeName member) {
-    ClusterSpec spec = inventory.current(file());
+  /** A query of what is lost with servers. */
+  interface DataQuery<T> {
+    T run(ServerData data) throws InterruptedException;
+  }
+
+  <T> T data(Inventory inventory, DataQuery<T> query) throws InterruptedException {
+    ClusterSpec spec = inventory.keeping(file(), inventory.members());
+    // A master that is off would delay each query.
     List<NodeSpec> masters =
         spec.masters().stream()
-            .filter(master -> !inventory.unreachable().contains(master.name()))
+            .filter(_ -> inventory.state() == Inventory.State.RUNNING)
+            .sorted(Comparator.comparing(master -> inventory.isDown(master.name())))
             .toList();
     try (Hosts hosts = cluster.connect()) {
-      return Optional.of(
-              String.join(
-                  ", ",
-                  new FindNodeData(hosts)
-                      .on(
-                          masters,
-                          new KubernetesName(member + spec.nodeNames().suffix(spec.domain())))))
-          .filter(data -> !data.isEmpty());
+      return query.run(new ServerData(provider, spec, new Queries(hosts), masters));
     }
   }
 

@@ -229,22 +229,28 @@ final class RunWork {
           hasStarted.set(true);
           onStart.run();
         };
-    PlanResult last;
+    List<PlanResult> results;
     try {
-      last =
+      results =
           context
               .operations()
               .operation(request, workspace, cluster, approved.removes())
               .run(approval, observer(guard, start), stop)
-              .plans()
-              .getLast();
+              .plans();
     } catch (Failure.Refused refused) {
       if (request.kind() == RunKind.APPLY && refused.code() == ChangeError.REMOVAL_NOT_CONFIRMED) {
         return notCovered(approved, hasStarted.get());
       }
       throw refused;
     }
-    if (needsApproval.get()) {
+    // An apply continues with its repairs after a failed order, but the approval does not cover
+    // them.
+    PlanResult last =
+        results.stream()
+            .filter(result -> result.outcome() == PlanResult.Outcome.FAILED)
+            .findFirst()
+            .orElse(results.getLast());
+    if (needsApproval.get() && last.outcome() != PlanResult.Outcome.FAILED) {
       return notCovered(approved, hasStarted.get());
     }
     if (last.isDone()) {

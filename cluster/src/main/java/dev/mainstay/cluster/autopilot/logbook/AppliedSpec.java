@@ -16,6 +16,7 @@ import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.file.ClusterFileText;
 import dev.mainstay.model.file.ClusterReader;
+import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +43,13 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
   /** {@code logbook} with one more spare. The next apply by a person drops it. */
   public static Logbook withSpare(Logbook logbook, NodeSpec spare) {
     ClusterSpec spec = decode(logbook);
-    NodeSpec plain = new NodeSpec(spare.name(), Role.WORKER, spare.address(), spare.ssh());
+    NodeSpec plain =
+        new NodeSpec(
+            spare.name(),
+            Role.WORKER,
+            spare.address(),
+            spare.ssh(),
+            NodeGroup.marks(NodeGroup.serverId(spare)));
     return new Logbook(
         logbook.sequence(),
         new Logbook.Applied(

@@ -2,10 +2,10 @@ package dev.mainstay.cluster.autopilot.replacement;
 
 import dev.mainstay.cluster.discovery.FindNodes;
 import dev.mainstay.cluster.failover.ControllerReports;
+import dev.mainstay.cluster.nodes.data.FindNodeData;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
-import dev.mainstay.cluster.spares.FindNodeData;
 import dev.mainstay.cluster.spares.InspectSpares;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -80,7 +80,7 @@ public final class LiveEvidence implements Evidence {
 
   @Override
   public List<String> localData(NodeSpec node) {
-    return new FindNodeData(hosts).on(masters(), spec.kubernetesName(node));
+    return new FindNodeData(new Queries(hosts), masters()).on(spec.kubernetesName(node));
   }
 
   @Override

@@ -15,7 +15,6 @@ import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** Drains and uncordons the nodes of one run. Every drain follows {@link KeepServing}. */
@@ -28,6 +27,8 @@ public final class DrainNode {
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final int BLOCKED = 76;
   private static final int TRY_AGAIN = 75;
+  private static final String KEPT =
+      "The node and its server were kept, and it is schedulable again. ";
 
   private final ClusterSpec spec;
   private final RemoteScripts remote;
@@ -91,14 +92,14 @@ public final class DrainNode {
     } finally {
       workloads.release(drain);
     }
-    Optional<String> missing = workloads.awaitRecovery(drain, readyBefore, staysCordoned, progress);
+    List<Replicas> missing = workloads.awaitRecovery(drain, readyBefore, staysCordoned, progress);
     if (staysCordoned) {
-      missing.ifPresent(names -> warnOfMissingPods(names, progress));
-    } else if (missing.isPresent()) {
+      warnOfMissingPods(missing, progress);
+    } else if (!missing.isEmpty()) {
       throw new Failure.Failed(
           PlanError.EVICTED_PODS_NOT_READY,
           "these workloads have fewer ready pods than before the drain of %s: %s"
-              .formatted(drain.node(), missing.get()),
+              .formatted(drain.node(), KeepServing.names(missing)),
           "The node is schedulable again, and no other node was started. Repair the workloads, then"
               + " run the same command again. To wait longer, pass `--drain-timeout`. Autopilot"
               + " uses `autopilot.maintenance.drainTimeout` instead.");
@@ -126,13 +127,56 @@ public final class DrainNode {
                     + " the cluster file and run %s, which uncordons it.",
                 remedy, mainstay("apply")),
         progress);
-    workloads
-        .awaitRecovery(drain, readyBefore, true, progress)
-        .ifPresent(names -> warnOfMissingPods(names, progress));
+    warnOfMissingPods(workloads.awaitRecovery(drain, readyBefore, true, progress), progress);
   }
 
-  private static void warnOfMissingPods(String workloads, Progress progress) {
-    progress.warn("these workloads have fewer ready pods than before the drain: " + workloads);
+  /**
+   * Drains a node whose server will be deleted, and waits until the evicted pods are ready
+   * elsewhere. After a failure, the node is uncordoned.
+   *
+   * @param timeout the limit of the eviction, and of each wait for ready pods
+   * @throws Failure.Failed if pods stay on the node, or the evicted ones do not become ready
+   */
+  public void beforeDeletion(NodeSpec node, Duration timeout, Progress progress)
+      throws InterruptedException {
+    KeepServing.Drain drain =
+        new KeepServing.Drain(spec.kubernetesName(node).value(), false, timeout);
+    ExpectedPods pods = new ExpectedPods(remote, controlPlane, spec.kubernetesName(node));
+    Map<String, Integer> expected = pods.record(workloads.observe());
+    try {
+      workloads.admit(drain, progress);
+      evictAll(node, timeout, remedy -> KEPT + remedy, progress);
+      List<Replicas> missing = workloads.awaitRecovery(drain, expected, true, progress);
+      if (!missing.isEmpty()) {
+        throw new Failure.Failed(
+            PlanError.EVICTED_PODS_NOT_READY,
+            "the pods that were evicted from %s do not become ready on other nodes:\n%s"
+                .formatted(node.name(), pods.explain(missing)),
+            KEPT
+                + "Let the pods run on another node or scale their workloads down, then run the"
+                + " same command again. To wait longer, pass `--drain-timeout`.");
+      }
+    } catch (Failure failed) {
+      workloads.release(drain);
+      try {
+        undrain(node);
+        // Until the pods are back, another run would take them for broken ones.
+        if (workloads.awaitRecovery(drain, expected, true, progress).isEmpty()) {
+          pods.write(Map.of());
+        }
+      } catch (Failure alsoFailed) {
+        failed.addSuppressed(alsoFailed);
+      }
+      throw failed;
+    }
+  }
+
+  private static void warnOfMissingPods(List<Replicas> missing, Progress progress) {
+    if (!missing.isEmpty()) {
+      progress.warn(
+          "these workloads have fewer ready pods than before the drain: "
+              + KeepServing.names(missing));
+    }
   }
 
   /**

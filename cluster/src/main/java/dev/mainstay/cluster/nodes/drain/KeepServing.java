@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -87,7 +86,9 @@ final class KeepServing {
     Wait wait = new Wait(drain.timeout(), progress);
     while (true) {
       List<Replicas> affected =
-          observe().stream().filter(one -> !one.readyOn(drain.node()).isEmpty()).toList();
+          observe().stream()
+              .filter(one -> one.isReplicated() && !one.readyOn(drain.node()).isEmpty())
+              .toList();
       affected.forEach(one -> readyBefore.putIfAbsent(one.workload(), one.ready().size()));
       readyBefore.forEach(readyAtFirst::putIfAbsent);
       List<Replicas> atRisk = tryAdmit(drain, affected, readyBefore.keySet());
@@ -168,9 +169,9 @@ final class KeepServing {
    *
    * @param readyBefore the result of {@link #admit}
    * @param staysCordoned if so, the wait ends early when no other node can run the missing pods
-   * @return the names of the workloads that have not recovered; empty if all have
+   * @return the workloads that have not recovered; empty if all have
    */
-  Optional<String> awaitRecovery(
+  List<Replicas> awaitRecovery(
       Drain drain, Map<String, Integer> readyBefore, boolean staysCordoned, Progress progress)
       throws InterruptedException {
     Wait wait = new Wait(drain.timeout(), progress);
@@ -181,10 +182,10 @@ final class KeepServing {
         break;
       }
       if (!wait.pauseFor(pending, staysCordoned)) {
-        return Optional.of(names(pending));
+        return pending;
       }
     }
-    return Optional.empty();
+    return List.of();
   }
 
   /** Mutable: decides when one wait is in vain. */
@@ -229,12 +230,12 @@ final class KeepServing {
     }
   }
 
-  private static String names(List<Replicas> workloads) {
+  static String names(List<Replicas> workloads) {
     return workloads.stream().map(Replicas::workload).collect(Collectors.joining(", "));
   }
 
   /** An observation that began after this call. It lists all pods, so parallel drains share it. */
-  private List<Replicas> observe() throws InterruptedException {
+  List<Replicas> observe() throws InterruptedException {
     long requested = System.nanoTime();
     observing.lockInterruptibly();
     try {

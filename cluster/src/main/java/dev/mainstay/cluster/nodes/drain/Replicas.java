@@ -5,11 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
- * The pods of a ReplicaSet, StatefulSet or ReplicationController.
+ * The pods of one controller, except for a DaemonSet.
  *
  * @param workload {@code NAMESPACE/KIND/NAME}
+ * @param desired for a controller without a count, such as a Job or an operator, its number of pods
  * @param ready without the pods on nodes that are not Ready
  * @param isSettled whether waiting changes nothing: no pod is about to be created, to start or to
  *     exit. The missing pods are unschedulable, or on nodes that are not Ready
@@ -30,11 +32,17 @@ record Replicas(String workload, int desired, List<Pod> ready, boolean isSettled
     Map<String, List<String>> ready = byWorkload(lines, "ready");
     Map<String, List<String>> changing = byWorkload(lines, "changing");
     Map<String, List<String>> unschedulable = byWorkload(lines, "unschedulable");
+    Map<String, Integer> counts = new TreeMap<>();
+    for (Map<String, List<String>> state : List.of(ready, changing, unschedulable)) {
+      state.forEach((workload, pods) -> counts.merge(workload, pods.size(), Integer::sum));
+    }
+    counts.keySet().removeIf(workload -> workload.matches(".*/(DaemonSet|Node)/.*"));
+    byWorkload(lines, "desired")
+        .forEach((workload, count) -> counts.put(workload, Integer.valueOf(count.getFirst())));
     List<Replicas> all = new ArrayList<>();
-    for (String line : lines.getOrDefault("desired", List.of())) {
-      String[] words = line.split(" ", 2);
-      String workload = words[0];
-      int desired = Integer.parseInt(words[1]);
+    for (Map.Entry<String, Integer> count : counts.entrySet()) {
+      String workload = count.getKey();
+      int desired = count.getValue();
       List<Pod> reported = pods(ready, workload);
       List<Pod> unready = pods(changing, workload);
       // A StatefulSet creates no further pod while one of its pods is stuck.
@@ -60,6 +68,11 @@ record Replicas(String workload, int desired, List<Pod> ready, boolean isSettled
         .map(line -> line.split(" ", 2))
         .map(words -> new Pod(words[0], words[1]))
         .toList();
+  }
+
+  /** Whether its pods are interchangeable replicas. */
+  boolean isReplicated() {
+    return workload.matches(".*/(ReplicaSet|StatefulSet|ReplicationController)/.*");
   }
 
   /** {@code earlier} has the number of ready pods by workload. Scaling down is no loss. */

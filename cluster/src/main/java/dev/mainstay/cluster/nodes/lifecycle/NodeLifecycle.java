@@ -76,6 +76,9 @@ public final class NodeLifecycle {
   private final PlanSettings settings;
   private final PlanUpgrade upgrade;
 
+  /** A node that stays after a failed drain must still be known to all others. */
+  private Set<String> pendingServers = Set.of();
+
   private NodeLifecycle(Planning plan) {
     this.plan = plan;
     this.spec = plan.spec();
@@ -142,6 +145,8 @@ public final class NodeLifecycle {
   }
 
   void removeNodes() {
+    removals.await(node -> plan.after(node, Milestone.SERVERS_RELEASED));
+    pendingServers = canWaitForDrains() ? removals.drainedServers() : Set.of();
     if (workersForgetFirst()) {
       Set<String> drained = removals.drained(Role.MASTER);
       spec.workers().forEach(worker -> prepare(worker, FORGET, drained, Set.of()));
@@ -162,11 +167,9 @@ public final class NodeLifecycle {
 
   void prepareMasters() {
     Set<String> departures = new HashSet<>(removals.membersGone());
-    if (plan.input().get(PlanRenewal.Renewal.class).ids().isEmpty()
-        && reconfiguration.areNone()
-        && areAllProvisioned()) {
+    if (canWaitForDrains()) {
       // Masters answer the health checks of known nodes only, and a leaving worker needs its proxy
-      // until it is drained. Waiting is safe here, because nothing else needs the masters' files.
+      // until it is drained.
       departures.addAll(removals.drained(Role.WORKER));
     }
     for (NodeSpec master : spec.masters()) {
@@ -177,6 +180,13 @@ public final class NodeLifecycle {
             stepsOf(master, PlanHosts.DELIVER, PlanHosts.CONFIGURE, PlanHosts.IMAGES));
       }
     }
+  }
+
+  /** Whether nothing else needs the new files of the hosts. */
+  private boolean canWaitForDrains() {
+    return plan.input().get(PlanRenewal.Renewal.class).ids().isEmpty()
+        && reconfiguration.areNone()
+        && areAllProvisioned();
   }
 
   /**
@@ -194,6 +204,7 @@ public final class NodeLifecycle {
     after.addAll(removals.emptied(node.name()));
     if (facts.isNode(node)) {
       after.addAll(departures);
+      after.addAll(pendingServers);
     }
     after.addAll(stepsOf(node, PlanRemovals.RETURN));
     after.addAll(plan.after(node, PEERS_ADMITTED));

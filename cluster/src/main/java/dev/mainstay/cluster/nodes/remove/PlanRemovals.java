@@ -27,15 +27,19 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.provider.NodeGroups;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +53,8 @@ import java.util.stream.Stream;
  * 5. Remove it from /etc/hosts on the other masters. Joins may start now.
  * 6. Reset the host, then delete the Node.
  * </pre>
+ *
+ * <p>The nodes of groups are drained one at a time, and a failed drain stops all later ones.
  *
  * <p>An unreachable machine gets only step 4, and step 6 without the reset. The order of steps 2 to
  * 4 loses no request: a reloaded proxy keeps its open connections, and the graceful shutdown of the
@@ -70,6 +76,7 @@ public final class PlanRemovals {
   private final Duration patience;
   private final List<NodeRemoval> removals;
   private final Map<NodeName, Set<String>> lastOf = new LinkedHashMap<>();
+  private final Map<NodeRemoval, Set<String>> released = new IdentityHashMap<>();
   private final Set<String> memberSteps = new LinkedHashSet<>();
 
   /**
@@ -199,28 +206,60 @@ public final class PlanRemovals {
   /** 1. */
   public List<Step<Action>> drains() {
     List<Step<Action>> steps = new ArrayList<>();
-    for (NodeRemoval removal : removals) {
-      if (isDrained(removal)) {
-        steps.add(
-            step(
-                DRAIN,
-                removal,
-                "drain the node (timeout "
-                    + patience.toSeconds()
-                    + " s) and wait for the evicted pods",
-                Disruption.NODE,
-                Set.of(),
-                new RemovalAction.Drain(removal.node(), patience)));
-      }
+    Set<String> previous = Set.of();
+    for (NodeRemoval removal : removals.stream().filter(PlanRemovals::isDrained).toList()) {
+      boolean hasServer = hasServer(spec, facts, removal);
+      steps.add(
+          step(
+              DRAIN,
+              removal,
+              "drain the node (timeout %d s) and %s"
+                  .formatted(
+                      patience.toSeconds(),
+                      hasServer
+                          ? "keep it unless the evicted pods become ready elsewhere"
+                          : "wait for the evicted pods"),
+              Disruption.NODE,
+              hasServer ? previous : Set.of(),
+              hasServer
+                  ? new RemovalAction.DrainServer(removal.node(), patience)
+                  : new RemovalAction.Drain(removal.node(), patience)));
+      previous = hasServer ? lastOf(removal) : previous;
     }
     return steps;
   }
 
-  /** The steps after which those of the role that leave have no pods any more. */
+  /** Whether the node belongs to a group, or did so until the cluster file was edited. */
+  public static boolean hasServer(ClusterSpec spec, ClusterFacts facts, NodeRemoval removal) {
+    return removal.cause() == Cause.REMOVED
+        && Stream.concat(Stream.of(spec), facts.recorded().stream())
+            .anyMatch(one -> NodeGroups.isInGroup(one, removal.node().name()));
+  }
+
+  /** Makes the steps that follow each drain also wait for the {@code releases} of its node. */
+  public void await(Function<NodeSpec, Set<String>> releases) {
+    for (NodeRemoval removal : removals) {
+      Set<String> steps = new HashSet<>(lastOf(removal));
+      steps.addAll(releases.apply(removal.node()));
+      lastOf.put(removal.node().name(), steps);
+      released.put(removal, steps);
+    }
+  }
+
+  /** The steps after which the nodes of the role that leave have no pods, and cannot return. */
   public Set<String> drained(Role role) {
-    return removals.stream()
-        .filter(removal -> removal.node().role() == role && isDrained(removal))
-        .map(removal -> DRAIN + "/" + removal.node().name())
+    return released(removal -> removal.node().role() == role);
+  }
+
+  /** The same for the nodes of groups, which stay in the cluster if one of these steps fails. */
+  public Set<String> drainedServers() {
+    return released(removal -> hasServer(spec, facts, removal));
+  }
+
+  private Set<String> released(Predicate<NodeRemoval> isIncluded) {
+    return released.entrySet().stream()
+        .filter(entry -> isDrained(entry.getKey()) && isIncluded.test(entry.getKey()))
+        .flatMap(entry -> entry.getValue().stream())
         .collect(toSet());
   }
 
@@ -312,7 +351,7 @@ public final class PlanRemovals {
                       RESET,
                       removal,
                       ResetCluster.describe(spec)
-                          + (removal.node().isMaster()
+                          + (removal.node().isMaster() && !hasServer(spec, facts, removal)
                               ? "; the etcd backups on this host are deleted too"
                               : ""),
                       Disruption.NODE,

@@ -27,6 +27,14 @@ public sealed interface RemovalAction extends RunnableAction {
     }
   }
 
+  /** The same for a node whose server is deleted. It fails unless the pods run elsewhere. */
+  record DrainServer(NodeSpec node, Duration timeout) implements RemovalAction {
+    @Override
+    public Optional<NodeSpec> drains() {
+      return Optional.of(node);
+    }
+  }
+
   /**
    * Takes a master out of service gracefully, so that no request fails when it is removed.
    *
@@ -93,6 +101,10 @@ public sealed interface RemovalAction extends RunnableAction {
     return switch (this) {
       case Drain drain -> {
         DrainNode.of(context).beforeRemoval(drain.node(), drain.patience(), progress);
+        yield true;
+      }
+      case DrainServer drain -> {
+        DrainNode.of(context).beforeDeletion(drain.node(), drain.timeout(), progress);
         yield true;
       }
       case RetireMaster retirement -> steps.retire(retirement, progress);

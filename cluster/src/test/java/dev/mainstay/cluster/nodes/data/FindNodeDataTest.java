@@ -1,10 +1,11 @@
-package dev.mainstay.cluster.spares;
+package dev.mainstay.cluster.nodes.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.ssh.Output;
@@ -29,9 +30,9 @@ final class FindNodeDataTest {
   private final Map<String, List<Object>> objects = new LinkedHashMap<>();
 
   FindNodeDataTest() {
-    hosts.answer("spares/list", this::list);
+    hosts.answer("nodes/data/list", this::list);
     hosts.answer(
-        "spares/definitions",
+        "nodes/data/definitions",
         _ ->
             new Output(
                 0,
@@ -98,7 +99,8 @@ final class FindNodeDataTest {
   }
 
   private List<String> find() {
-    return new FindNodeData(hosts).on(Fixture.spec(2, 0).masters(), new KubernetesName("w1"));
+    return new FindNodeData(new Queries(hosts), Fixture.spec(2, 0).masters())
+        .on(new KubernetesName("w1"));
   }
 
   private String found() {
@@ -227,12 +229,13 @@ final class FindNodeDataTest {
       for (Output broken :
           List.of(
               new Output(1, "", "timeout"), new Output(0, "", ""), new Output(0, "{\"it", ""))) {
-        hosts.answer("spares/list", ran -> ran.arguments().contains(resource) ? broken : list(ran));
+        hosts.answer(
+            "nodes/data/list", ran -> ran.arguments().contains(resource) ? broken : list(ran));
         assertThatThrownBy(this::find).as(resource).isInstanceOf(Failure.class);
       }
     }
-    hosts.answer("spares/list", this::list);
-    hosts.answer("spares/definitions", new Output(1, "", "timeout"));
+    hosts.answer("nodes/data/list", this::list);
+    hosts.answer("nodes/data/definitions", new Output(1, "", "timeout"));
     assertThatThrownBy(this::find).isInstanceOf(Failure.class);
   }
 }

@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.spares;
+package dev.mainstay.cluster.nodes.data;
 
 import java.util.List;
 import java.util.Map;
@@ -70,27 +70,33 @@ final class NodeStorage {
   /** The Deployments and StatefulSets that are pinned to the node and keep data on it. */
   static List<String> ofWorkloads(NodeIdentifiers node, List<JsonNode> workloads) {
     return workloads.stream()
-        .filter(workload -> isPinned(node, workload.at("/spec/template/spec")))
-        .flatMap(workload -> describe(workload).stream())
+        .flatMap(workload -> {
+          JsonNode pod = workload.at("/spec/template/spec");
+          return describe(workload.path("metadata"), pod).stream()
+              .filter(_ -> node.isName(pod.path("nodeName")) || selects(node, pod));
+        })
         .toList();
   }
 
-  private static boolean isPinned(NodeIdentifiers node, JsonNode pod) {
-    return node.isName(pod.path("nodeName"))
-        || pod.path("nodeSelector")
+  /** Whether {@code pod} belongs to such a workload. */
+  static boolean pins(NodeIdentifiers node, JsonNode pod) {
+    return selects(node, pod.path("spec"))
+        && describe(pod.path("metadata"), pod.path("spec")).isPresent();
+  }
+
+  private static boolean selects(NodeIdentifiers node, JsonNode pod) {
+    return pod.path("nodeSelector")
             .propertyStream()
             .anyMatch(label -> node.isSelectedBy(label.getKey(), label.getValue()))
         || node.isSelectedBy(
             pod.at("/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution"));
   }
 
-  private static Optional<String> describe(JsonNode workload) {
-    JsonNode metadata = workload.path("metadata");
+  private static Optional<String> describe(JsonNode metadata, JsonNode pod) {
     String app = metadata.at("/labels/app").asString("");
     if (app.startsWith("rook-")) {
       return Optional.ofNullable(ROOK.get(app));
     }
-    JsonNode pod = workload.at("/spec/template/spec");
     return pod.path("volumes")
         .valueStream()
         .filter(volume -> volume.has("hostPath") && isWritten(pod, volume.path("name")))

@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.spares;
+package dev.mainstay.cluster.nodes.data;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +27,14 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
         .filter(volume -> node.isSelectedBy(volume.at(AFFINITY)))
         .map(volume -> "the local volume " + claimOrName(volume))
         .toList();
+  }
+
+  /** Whether {@code pod} uses a pinned volume. */
+  boolean pins(JsonNode pod) {
+    return volumes.stream()
+        .filter(volume -> node.isSelectedBy(volume.at(AFFINITY)))
+        .filter(volume -> namespace(volume).equals(pod.at("/metadata/namespace").asString("")))
+        .anyMatch(volume -> uses(pod, volume.at("/spec/claimRef/name").asString("")));
   }
 
   /** The namespaces with the claims of unpinned volumes. */

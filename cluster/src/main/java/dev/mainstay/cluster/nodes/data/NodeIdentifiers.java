@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.spares;
+package dev.mainstay.cluster.nodes.data;
 
 import dev.mainstay.model.NodeMarks;
 import java.util.List;

@@ -1,20 +1,18 @@
-package dev.mainstay.operations;
-
-import static dev.mainstay.model.SuggestedCommand.mainstay;
+package dev.mainstay.operations.servers;
 
 import dev.mainstay.cluster.autopilot.AutopilotReason;
+import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.servers.Departure;
 import dev.mainstay.cluster.servers.FirstBoot;
 import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.cluster.servers.Member;
-import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.cluster.servers.ServerPlan.Replacement;
 import dev.mainstay.cluster.servers.ServerReason;
 import dev.mainstay.cluster.servers.ServerSteps;
-import dev.mainstay.cluster.servers.ServersFeature;
-import dev.mainstay.cluster.servers.ServersFeature.Findings;
+import dev.mainstay.cluster.servers.removal.ServerRemovalFeature;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
@@ -24,11 +22,8 @@ import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
-import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
-import dev.mainstay.model.Message;
-import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PlanResult;
@@ -36,7 +31,6 @@ import dev.mainstay.operations.run.PlanRunner;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunError;
 import dev.mainstay.operations.run.RunObserver;
-import dev.mainstay.operations.servers.ProvidedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,23 +41,23 @@ import java.util.stream.Stream;
  * Replaces nodes one at a time. Each replacement is two ordinary applies, with their locks and
  * their checks.
  */
-record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest request) {
-  Plan<Action> plan(Inventory inventory, List<Replacement> replacements) {
+record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
+  /** The removal gate has allowed all {@code replacements}. */
+  Plan<Action> plan(List<Replacement> replacements) {
     List<Step<Action>> all = new ArrayList<>();
     for (Replacement one : replacements) {
-      refuseLocalData(inventory, one.node());
       all.add(
           new Step<>(
               ServerSteps.REPLACE + "/" + one.node(),
               one.node().value(),
-              request.options().replaced().contains(one.node())
+              finder.request().replaced().contains(one.node())
                   ? StepReason.REPLACEMENT_ASKED
                   : ServerReason.SERVER_OUTDATED,
               "add %s on %s; then drain and remove this node, and delete %s"
                   .formatted(
                       one.successor().name(),
                       steps.describe(one.successor()),
-                      steps.prices().describe(one.old())),
+                      steps.describe(one.old(), one.departure().removal().data())),
               one.successor().group().template().isMaster()
                   ? Disruption.CONTROL_PLANE
                   : Disruption.NODE,
@@ -76,71 +70,82 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
 
   private boolean replace(Replacement one, Progress progress, StopSignal stop)
       throws InterruptedException {
-    refuseOtherWork();
+    ProvidedCluster provided = finder.provided();
+    refuseChanges(one);
     Member successor =
         steps.create(
             one.successor(), provided.cluster()::connect, FirstBoot.TIMEOUT, progress, stop);
     // The cluster was not locked while the server booted.
-    Inventory before = refuseOtherWork();
+    Inventory before = refuseChanges(one);
     apply(
-        before.with(
-            provided.file(),
-            Stream.concat(before.members().stream(), Stream.of(successor)).distinct().toList()),
-        Set.of(),
+        target(before, Stream.concat(before.members().stream(), Stream.of(successor)), List.of()),
         progress,
         stop);
     Inventory joined = provided.confirmedInventory();
-    refuseLocalData(joined, one.node());
     apply(
-        joined
-            .with(
-                provided.file(),
-                joined.members().stream()
-                    .filter(member -> !member.name().equals(one.node()))
-                    .toList())
-            .with(
-                ServersFeature.FINDINGS,
-                new Findings(List.of(), List.of(steps.deletion(one.old())), Optional.empty())),
-        Set.of(one.node()),
+        target(
+            joined,
+            joined.members().stream().filter(member -> !member.name().equals(one.node())),
+            List.of(one.departure())),
         progress,
         stop);
     provided.inventory(Set.of());
     return true;
   }
 
-  private Inventory refuseOtherWork() throws InterruptedException {
-    Inventory inventory = provided.confirmedInventory();
-    otherWork(
-            new ApplyOperation(
-                provided.cluster().with(inventory.current(provided.file())), ApplyRequest.PLAIN))
-        .ifPresent(work -> {
-          throw new Failure.Refused(
-              RunError.PLAN_CHANGED,
-              "the cluster has changed since the replacements were approved: " + work,
-              "Run the same command again to review the current plan.");
-        });
-    return inventory;
+  private ManagedCluster target(
+      Inventory inventory, Stream<Member> members, List<Departure> departures) {
+    ServerRemovalFeature.Permit permit =
+        new ServerRemovalFeature.Permit(steps, departures, node -> changed(node + " has joined"));
+    return finder
+        .provided()
+        .cluster()
+        .with(
+            inventory
+                .keeping(finder.request().file(), members.distinct().toList())
+                .with(ServerRemovalFeature.PERMIT, Optional.of(permit)));
   }
 
-  private void refuseLocalData(Inventory inventory, NodeName node) {
-    if (!request.options().replaced().contains(node)) {
-      provided
-          .localData(inventory, node)
-          .ifPresent(data -> {
-            throw new Failure.Refused(
-                ServerError.SERVER_IN_USE,
-                node.value(),
-                "the node is outdated, but has local data: " + data,
-                Message.of(
-                    "Move the data first. To lose it instead, run %s.",
-                    mainstay("apply --replace " + node)));
-          });
+  private ApplyChanges.Request request() {
+    return new ApplyChanges.Request(
+        new PlanChanges.Wishes(Set.of(), finder.request().options().drainTimeout(), Set.of()),
+        Set.of(),
+        false,
+        List.of());
+  }
+
+  /** Refuses unless the cluster is as it was when the replacement was approved. */
+  private Inventory refuseChanges(Replacement one) throws InterruptedException {
+    Inventory inventory = finder.provided().confirmedInventory();
+    if (inventory.members().stream().map(Member::name).noneMatch(one.node()::equals)) {
+      throw changed(one.node() + " has left");
     }
+    ManagedCluster current = target(inventory, inventory.members().stream(), List.of());
+    Optional<String> work = otherWork(finder.nodes().plan(current, request(), false).proposal());
+    if (work.isPresent()) {
+      throw changed(work.get());
+    }
+    return finder
+        .provided()
+        .data(
+            inventory,
+            data -> {
+              data.refuseUnannounced(one.departure());
+              return inventory;
+            });
   }
 
-  /** The first thing that {@code apply} would do to the nodes, or a host that it cannot reach. */
-  static Optional<String> otherWork(ApplyOperation apply) throws InterruptedException {
-    Proposal proposal = apply.planNodes(false).proposal();
+  static Failure changed(String how) {
+    return new Failure.Refused(
+        RunError.PLAN_CHANGED,
+        "the cluster has changed since its servers were planned: " + how,
+        "Run the same command again to review the current plan.");
+  }
+
+  /**
+   * The first thing that {@code proposal} would do to the nodes, or a host that it cannot reach.
+   */
+  static Optional<String> otherWork(Proposal proposal) {
     Set<Reason> harmless =
         Set.of(
             StepReason.DESCRIPTION_DIFFERS,
@@ -154,13 +159,12 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
         .findFirst();
   }
 
-  private void apply(ClusterSpec spec, Set<NodeName> removed, Progress progress, StopSignal stop)
+  private void apply(ManagedCluster cluster, Progress progress, StopSignal stop)
       throws InterruptedException {
-    ManagedCluster cluster = provided.cluster().with(spec);
     PlanRunner runner =
         new PlanRunner(
             cluster,
-            Approval.AUTOMATIC,
+            Approval.UNATTENDED,
             new RunObserver() {
               // A plan leaves out an unreachable host, which may be the successor.
               @Override
@@ -191,13 +195,7 @@ record ReplaceServers(ProvidedCluster provided, ServerSteps steps, ApplyRequest 
               }
             },
             stop);
-    new ApplyOperation(
-            cluster,
-            new ApplyRequest(
-                new PlanChanges.Wishes(Set.of(), request.options().drainTimeout(), Set.of()),
-                removed,
-                List.of()))
-        .run(runner);
+    finder.nodes().run(cluster, request(), runner);
     PlanResult result = runner.result().plans().getLast();
     if (!result.isDone()) {
       throw result

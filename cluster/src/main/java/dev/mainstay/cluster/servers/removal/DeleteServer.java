@@ -1,35 +1,34 @@
-package dev.mainstay.cluster.servers;
+package dev.mainstay.cluster.servers.removal;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.observe.ClusterApi;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.providers.Server;
+import dev.mainstay.cluster.servers.Departure;
+import dev.mainstay.cluster.servers.Labels;
+import dev.mainstay.cluster.servers.OwnServers;
+import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Deletes a server if the cluster confirms that it is neither a Node nor a member of etcd. */
-record DeleteServer(OwnServers servers, Server server) implements RunnableAction {
+record DeleteServer(OwnServers servers, Departure departure) implements RunnableAction {
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
     ClusterSpec spec = context.spec();
+    Server server = departure.server().orElseThrow();
     Predicate<String> isItsNode =
-        name -> spec.nodeNameOf(name).equals(Optional.of(Labels.node(server)));
-    // Kubernetes is never installed on a server that still has its first key.
+        name -> spec.nodeNameOf(name).equals(Optional.of(departure.node()));
     boolean isUnused =
-        !server.label(Labels.FIRST_KEY).isEmpty()
-            || Observe.askAny(
-                    context.facts().reachable(spec.masters()),
-                    Duration.ofSeconds(30),
-                    context.observe()::ask)
+        Labels.isUnfinished(server)
+            || ReleaseServer.api(context)
                 .filter(api ->
                     Stream.concat(
                             api.nodes().stream().map(ClusterApi.KubeNode::name),
@@ -44,6 +43,7 @@ record DeleteServer(OwnServers servers, Server server) implements RunnableAction
           Message.of(
               "Run %s to find the cause, then run the same command again.", mainstay("status")));
     }
+    ReleaseServer.data(servers, context).refuseUnannounced(departure);
     return servers.delete(server);
   }
 }

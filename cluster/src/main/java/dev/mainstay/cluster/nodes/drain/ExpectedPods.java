@@ -1,0 +1,120 @@
+package dev.mainstay.cluster.nodes.drain;
+
+import dev.mainstay.cluster.nodes.data.FindNodeData;
+import dev.mainstay.cluster.nodes.data.ListObjects;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.ControlPlane;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * How many pods of each workload must be ready before the server of a drained node is deleted.
+ *
+ * <p>The Node records these numbers before the first eviction. Otherwise, the run after an
+ * interruption would take the evicted pods for pods that were already broken.
+ */
+record ExpectedPods(RemoteScripts remote, ControlPlane controlPlane, KubernetesName node) {
+  private static final int MAX_EXPLAINED = 5;
+
+  /**
+   * Adds the workloads that have a ready pod on the node to the record, and returns it. Pods whose
+   * data is deleted with the server are not expected.
+   */
+  Map<String, Integer> record(List<Replicas> workloads) throws InterruptedException {
+    Set<String> tied =
+        new FindNodeData(new Queries(remote), List.of(controlPlane.readyMaster())).tiedPods(node);
+    Map<String, Integer> expected = new TreeMap<>();
+    for (String entry : run(List.of(node.value())).strip().split(" ", -1)) {
+      if (entry.matches("[^=]+=\\d{1,9}")) {
+        String[] parts = entry.split("=", 2);
+        expected.put(parts[0], Integer.valueOf(parts[1]));
+      }
+    }
+    for (Replicas one : workloads) {
+      if (!tied.containsAll(one.readyOn(node.value()))) {
+        int movable = (int) one.ready().stream().filter(pod -> !tied.contains(pod.name())).count();
+        expected.merge(one.workload(), movable, Math::max);
+      }
+    }
+    write(expected);
+    return expected;
+  }
+
+  void write(Map<String, Integer> expected) throws InterruptedException {
+    run(
+        List.of(
+            node.value(),
+            expected.entrySet().stream()
+                .map(entry -> entry.getKey() + "=" + entry.getValue())
+                .collect(Collectors.joining(" "))));
+  }
+
+  private String run(List<String> arguments) throws InterruptedException {
+    return remote.run(
+        controlPlane.readyMaster(),
+        "recording the workloads of " + node.value(),
+        "nodes/drain/expected",
+        arguments,
+        StepContext.API_DEADLINE);
+  }
+
+  /** A line for each workload, which says why one of its pods is not ready. */
+  String explain(List<Replicas> workloads) throws InterruptedException {
+    ListObjects objects =
+        new ListObjects(new Queries(remote), List.of(controlPlane.readyMaster()), "the pods");
+    List<String> lines = new ArrayList<>();
+    for (Replicas one : workloads) {
+      lines.add(
+          "  " + one.workload() + (lines.size() < MAX_EXPLAINED ? ": " + why(objects, one) : ""));
+    }
+    return String.join("\n", lines);
+  }
+
+  private static String why(ListObjects objects, Replicas workload) {
+    String[] parts = workload.workload().split("/", 3);
+    try {
+      return objects.of("pods", parts[0]).stream()
+          .filter(pod -> !pod.at("/metadata/deletionTimestamp").isString())
+          .filter(pod ->
+              pod.at("/metadata/ownerReferences")
+                  .valueStream()
+                  .anyMatch(owner -> owner.path("name").asString("").equals(parts[2])))
+          .flatMap(pod -> why(pod).stream())
+          .findFirst()
+          .orElse("its controller has not created the missing pods");
+    } catch (Failure.Failed unknown) {
+      return unknown.what();
+    }
+  }
+
+  /** Empty if the pod is ready. The state of a container says more than a condition. */
+  private static Optional<String> why(JsonNode pod) {
+    return Stream.concat(
+            Stream.of("initContainerStatuses", "containerStatuses")
+                .flatMap(key -> pod.path("status").path(key).findValues("waiting").stream()),
+            pod.at("/status/conditions")
+                .valueStream()
+                .filter(condition -> condition.path("status").asString("").equals("False")))
+        .filter(state -> state.has("reason"))
+        .findFirst()
+        .map(state ->
+            "%s is not ready: %s %s"
+                .formatted(
+                    pod.at("/metadata/name").asString(""),
+                    state.path("reason").asString(""),
+                    state.has("message") ? "(" + state.path("message").asString("") + ")" : "")
+                .replaceAll("\\p{Cntrl}+", " ")
+                .strip());
+  }
+}

@@ -1,0 +1,38 @@
+package dev.mainstay.cluster.nodes.gate;
+
+import dev.mainstay.model.NodeName;
+import java.util.List;
+
+/**
+ * A node that is to leave the cluster, or a server that is to be deleted.
+ *
+ * @param isServing whether it is a running node, so that it can wait for its successors
+ * @param data a phrase for each volume or added disk that is lost with it
+ */
+public record Removal(NodeName node, Cause cause, boolean isServing, List<String> data) {
+  /** Why it is to leave. */
+  public enum Cause {
+    /** The cluster file no longer lists the node. Its machine is not deleted. */
+    UNLISTED,
+    /** Its group has a smaller count, or is no longer in the cluster file. */
+    SURPLUS,
+    /** It gets a successor, because of {@code machine} or {@code --replace}. */
+    REPLACED,
+    /** An interrupted run has drained it and marked its server. */
+    BEGUN,
+    /** The server belongs to the cluster, but is not a node. */
+    STRAY,
+    /** The provider confirms that its server no longer exists. */
+    LOST,
+    /** Autopilot replaces it, and keeps its server. */
+    DEAD
+  }
+
+  public Removal {
+    data = List.copyOf(data);
+  }
+
+  public Removal with(List<String> otherData) {
+    return new Removal(node, cause, isServing, otherData);
+  }
+}

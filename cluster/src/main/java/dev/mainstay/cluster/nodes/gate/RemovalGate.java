@@ -1,0 +1,59 @@
+package dev.mainstay.cluster.nodes.gate;
+
+/**
+ * The decision that precedes every removal of a node and every deletion of a server. Pure.
+ *
+ * <p>Two rules can be checked only while a removal runs, so its steps do that. The drain fails
+ * unless the evicted pods are ready elsewhere. The release of the server fails if it has data that
+ * the plan did not name.
+ *
+ * @param isInDoubt whether the inventory of the servers is uncertain
+ * @param lacksSuccessors whether a server is still to be created, or a node is still to join
+ */
+public record RemovalGate(Consent consent, boolean isInDoubt, boolean lacksSuccessors) {
+  /** Everything except {@link #ALLOWED} keeps the node and its server. */
+  public enum Verdict {
+    ALLOWED,
+    IN_DOUBT,
+    /** It needs a review, or its name on the command line. */
+    NEEDS_NAME,
+    /** It needs a review, or {@code --yes}. */
+    NEEDS_YES,
+    /** Nobody has accepted the loss of its data. */
+    HAS_DATA,
+    /** A later plan removes it, after the new nodes have joined. */
+    AWAITS_SUCCESSORS
+  }
+
+  public Verdict decide(Removal removal) {
+    if (isInDoubt && removal.cause() != Removal.Cause.UNLISTED) {
+      return Verdict.IN_DOUBT;
+    }
+    Verdict verdict = consent.named().contains(removal.node()) ? Verdict.ALLOWED : unnamed(removal);
+    return verdict == Verdict.ALLOWED && lacksSuccessors && removal.isServing()
+        ? Verdict.AWAITS_SUCCESSORS
+        : verdict;
+  }
+
+  public boolean allows(Removal removal) {
+    return decide(removal) == Verdict.ALLOWED;
+  }
+
+  private Verdict unnamed(Removal removal) {
+    boolean isReviewed = consent.level() == Consent.Level.REVIEWED;
+    return switch (removal.cause()) {
+      case LOST -> Verdict.ALLOWED;
+      case UNLISTED, SURPLUS, STRAY -> isReviewed ? Verdict.ALLOWED : Verdict.NEEDS_NAME;
+      case BEGUN -> isReviewed ? Verdict.ALLOWED : routine(removal);
+      // Whoever changes an image or enables autopilot does not mean to delete a volume.
+      case REPLACED, DEAD -> routine(removal);
+    };
+  }
+
+  private Verdict routine(Removal removal) {
+    if (!removal.data().isEmpty()) {
+      return Verdict.HAS_DATA;
+    }
+    return consent.level() == Consent.Level.NONE ? Verdict.NEEDS_YES : Verdict.ALLOWED;
+  }
+}

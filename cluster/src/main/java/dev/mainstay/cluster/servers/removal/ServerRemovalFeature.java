@@ -1,0 +1,127 @@
+package dev.mainstay.cluster.servers.removal;
+
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.nodes.remove.PlanRemovals;
+import dev.mainstay.cluster.observe.NodeRemoval;
+import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.Milestone;
+import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.pipeline.Planning;
+import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.cluster.servers.Departure;
+import dev.mainstay.cluster.servers.ServerReason;
+import dev.mainstay.cluster.servers.ServerSteps;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Setting;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Adds the steps for the departures that the removal gate has allowed to an ordinary plan. */
+public final class ServerRemovalFeature implements Feature {
+  private static final String RELEASE = "servers/release";
+
+  /**
+   * What the gate has allowed for one plan.
+   *
+   * @param refusal the failure if the plan would remove another running node of a group
+   */
+  public record Permit(
+      ServerSteps steps, List<Departure> departures, Function<NodeName, Failure> refusal) {}
+
+  /** No file can set it. */
+  public static final Setting<Optional<Permit>> PERMIT =
+      Setting.of("permit to delete servers", Optional.empty());
+
+  /** The nodes whose removal the permit of {@code spec} allows. */
+  public static Set<NodeName> permitted(ClusterSpec spec) {
+    return spec.get(PERMIT).stream()
+        .flatMap(permit -> permit.departures().stream())
+        .map(Departure::node)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Creations and replacements are plans of their own. Their phases are declared for {@code
+   * --only}.
+   */
+  @Override
+  public List<PlanTask> tasks() {
+    return List.of(
+        task(Section.START, ServerRemovalFeature::release)
+            .phase(RELEASE, "release the servers of the drained nodes", Milestone.SERVERS_RELEASED),
+        task(Section.SPARES, ServerRemovalFeature::delete)
+            .phase(ServerSteps.CREATE, "")
+            .phase(ServerSteps.REPLACE, "")
+            .phase(ServerSteps.DELETE, "delete the servers that are no longer needed"));
+  }
+
+  private static PlanTask task(Section section, BiConsumer<Planning, Permit> addSteps) {
+    return new PlanTask(
+        section,
+        plan -> plan.spec().get(PERMIT).ifPresent(permit -> addSteps.accept(plan, permit)));
+  }
+
+  private static void release(Planning plan, Permit permit) {
+    for (NodeRemoval removal : plan.facts().removals()) {
+      NodeName name = removal.node().name();
+      Optional<Departure> departure =
+          permit.departures().stream().filter(one -> one.node().equals(name)).findFirst();
+      if (!removal.serves() || !PlanRemovals.hasServer(plan.spec(), plan.facts(), removal)) {
+        continue;
+      }
+      // The inventory was taken before the cluster lock, and may be missing this node.
+      ReleaseServer action =
+          new ReleaseServer(
+              permit.steps().servers(),
+              departure
+                  .filter(one -> one.server().isPresent())
+                  .orElseThrow(() -> permit.refusal().apply(name)),
+              removal,
+              heir(plan).filter(_ -> removal.node().isMaster()));
+      plan.draft()
+          .add(
+              RELEASE,
+              removal.node(),
+              ServerReason.SERVER_UNWANTED,
+              action.describe(),
+              Disruption.NONE,
+              plan.draft().ids(name),
+              action);
+    }
+  }
+
+  /** The newest master is the successor in a replacement. */
+  private static Optional<NodeSpec> heir(Planning plan) {
+    return plan.spec().masters().reversed().stream()
+        .filter(master -> plan.facts().hostMatches(master, HostFacts::isProvisioned))
+        .filter(master -> !plan.facts().isLeaving(master))
+        .findFirst();
+  }
+
+  private static void delete(Planning plan, Permit permit) {
+    if (!plan.knowsApi()) {
+      return;
+    }
+    Set<String> all = plan.draft().ids();
+    for (Departure departure : permit.departures()) {
+      departure
+          .server()
+          .map(server ->
+              permit
+                  .steps()
+                  .deletion(
+                      server,
+                      departure.removal().data(),
+                      new DeleteServer(permit.steps().servers(), departure)))
+          .ifPresent(step -> plan.draft().add(ServerSteps.DELETE, step.alsoAfter(all)));
+    }
+  }
+}

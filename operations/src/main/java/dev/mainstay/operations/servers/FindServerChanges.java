@@ -1,0 +1,202 @@
+package dev.mainstay.operations.servers;
+
+import dev.mainstay.cluster.nodes.gate.Consent;
+import dev.mainstay.cluster.nodes.gate.RemovalGate;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.providers.ProviderError;
+import dev.mainstay.cluster.providers.Server;
+import dev.mainstay.cluster.remote.QueryError;
+import dev.mainstay.cluster.servers.Departure;
+import dev.mainstay.cluster.servers.Inventory;
+import dev.mainstay.cluster.servers.Inventory.State;
+import dev.mainstay.cluster.servers.Labels;
+import dev.mainstay.cluster.servers.PlanServers;
+import dev.mainstay.cluster.servers.Prices;
+import dev.mainstay.cluster.servers.ServerPlan;
+import dev.mainstay.cluster.servers.ServerSteps;
+import dev.mainstay.engine.Reason;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.MachineSpec;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.provider.NodeGroup;
+import dev.mainstay.model.provider.NodeGroups;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Finds what the next plan of an apply may do with the servers. It changes nothing.
+ *
+ * <pre>
+ * 1. Take an inventory.
+ * 2. Plan the servers. If any would be deleted, find their data and plan again.
+ * 3. Drop the orders that cannot succeed.
+ * 4. Pass each removal through the {@link RemovalGate}.
+ * </pre>
+ *
+ * @param failedOrder why this run orders no more servers
+ */
+record FindServerChanges(
+    ProvidedCluster provided,
+    NodeApply nodes,
+    ServerRequest request,
+    Optional<Failure> failedOrder) {
+  ServerChanges find(Consent.Level level) throws InterruptedException {
+    Inventory inventory = inventory();
+    Consent consent = new Consent(level, request.named());
+    if (!inventory.doubt().isEmpty()) {
+      return inDoubt(inventory, consent);
+    }
+    ServerSteps steps;
+    ServerPlan wanted;
+    List<String> shared;
+    try {
+      steps = steps(inventory);
+      wanted = orderable(withData(inventory, steps.prices()));
+      shared = failedOrder.isEmpty() ? steps.servers().prepare(true) : List.of();
+    } catch (Failure failure) {
+      if (inventory.state() == State.RUNNING
+          && (failure.code() == ProviderError.PROVIDER_UNAVAILABLE
+              || failure.code() == QueryError.OBSERVATION_FAILED
+              || !request.selects(ServerSteps.CREATE))) {
+        return inDoubt(inventory.doubting(failure.what()), consent);
+      }
+      throw failure;
+    }
+    RemovalGate gate = new RemovalGate(consent, false, false);
+    ServerChanges changes = new ServerChanges(this, inventory, steps, wanted, gate, shared);
+    if (inventory.state() != State.RUNNING) {
+      changes
+          .plan()
+          .shortage()
+          .ifPresent(shortage -> {
+            throw shortage;
+          });
+      return changes;
+    }
+    ServerChanges waiting =
+        new ServerChanges(
+            this, inventory, steps, wanted, new RemovalGate(consent, false, true), shared);
+    return lacksSuccessors(changes.plan(), waiting) ? waiting : changes;
+  }
+
+  /** Fails if a server cannot be ordered, and returns a warning if that is unknown. */
+  Optional<Problem> check() throws InterruptedException {
+    Inventory inventory = inventory();
+    if (!inventory.doubt().isEmpty()) {
+      return Optional.of(inventory.refusal().asProblem().asWarning());
+    }
+    ServerSteps steps = steps(inventory);
+    orderable(plan(inventory, steps.prices(), Map.of()))
+        .within(request.file().get(NodeGroups.KEY).maxMonthly(), inventory, steps.prices())
+        .shortage()
+        .ifPresent(shortage -> {
+          throw shortage;
+        });
+    steps.servers().prepare(true);
+    return Optional.empty();
+  }
+
+  private Inventory inventory() throws InterruptedException {
+    Inventory inventory = provided.inventory(request.replaced());
+    RefuseSecondCluster guard = new RefuseSecondCluster(provided, inventory);
+    guard.check(request);
+    provided.rememberLogins(inventory);
+    if (!inventory.doubt().isEmpty() && !guard.hasMasters()) {
+      throw provided.withoutMasters(inventory);
+    }
+    return inventory;
+  }
+
+  private ServerSteps steps(Inventory inventory) throws InterruptedException {
+    return provided.steps(
+        inventory.id().isEmpty() ? inventory.owning(UUID.randomUUID().toString()) : inventory,
+        Prices.query(provided.provider(), request.file()));
+  }
+
+  private ServerPlan plan(Inventory inventory, Prices prices, Map<String, List<String>> data) {
+    return new PlanServers(request.file(), inventory, prices, data)
+        .plan(request.removable(), request.replaced());
+  }
+
+  /** Any server of a group that loses one may be the better choice. */
+  private ServerPlan withData(Inventory inventory, Prices prices) throws InterruptedException {
+    ServerPlan blind = plan(inventory, prices, Map.of());
+    Function<NodeName, Optional<NodeGroup>> groupOf =
+        name -> NodeGroups.groupOf(request.file(), name);
+    Set<Optional<NodeGroup>> groups =
+        blind.removals().map(Departure::node).map(groupOf).collect(Collectors.toSet());
+    List<Server> candidates =
+        inventory.servers().stream()
+            .filter(server -> groups.contains(groupOf.apply(Labels.node(server))))
+            .toList();
+    return candidates.isEmpty()
+        ? blind
+        : plan(inventory, prices, provided.data(inventory, data -> data.on(candidates)));
+  }
+
+  private ServerPlan orderable(ServerPlan plan) throws InterruptedException {
+    if (failedOrder.isPresent()) {
+      return plan.withoutCreations(failedOrder.get());
+    }
+    try {
+      for (MachineSpec machine :
+          plan.orders().stream()
+              .map(order -> NodeGroups.machineOf(request.file(), order.group()))
+              .distinct()
+              .toList()) {
+        provided.provider().verify(machine);
+      }
+      return plan;
+    } catch (Failure missing) {
+      return plan.withoutCreations(missing);
+    }
+  }
+
+  /** Only an ordinary plan shows whether a node has finished its join. */
+  private static boolean lacksSuccessors(ServerPlan plan, ServerChanges waiting)
+      throws InterruptedException {
+    if (plan.isShort()
+        || !plan.creations().isEmpty()
+        || !waiting.inventory().members().containsAll(plan.members())) {
+      return true;
+    }
+    List<String> leaving =
+        plan.departures().stream()
+            .filter(one -> one.removal().isServing())
+            .map(one -> one.node().value())
+            .toList();
+    Set<Reason> joins =
+        Set.of(StepReason.NODE_MISSING, StepReason.JOIN_UNFINISHED, StepReason.MASTER_NOT_FINISHED);
+    try {
+      return !leaving.isEmpty()
+          && waiting.preview(List.of(), false).proposal().plan().steps().stream()
+              .anyMatch(step -> joins.contains(step.reason()) && !leaving.contains(step.node()));
+    } catch (Failure _) {
+      // The cause may be a node that leaves. Otherwise, the next plan fails in the same way.
+      return false;
+    }
+  }
+
+  /** The provider's firewall can still be changed, because it may be what keeps Mainstay out. */
+  private ServerChanges inDoubt(Inventory inventory, Consent consent) throws InterruptedException {
+    ServerSteps steps = provided.steps(inventory, new Prices(List.of()));
+    boolean mayBeLockedOut =
+        inventory.state() == State.UNKNOWN
+            && inventory.isProven()
+            && !inventory.servers().isEmpty()
+            && failedOrder.isEmpty();
+    return new ServerChanges(
+        this,
+        inventory,
+        steps,
+        ServerPlan.keeping(inventory.members()),
+        new RemovalGate(consent, true, false),
+        mayBeLockedOut ? steps.servers().prepare(true) : List.of());
+  }
+}

@@ -1,0 +1,54 @@
+package dev.mainstay.operations.servers;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.servers.Inventory;
+import dev.mainstay.cluster.servers.Inventory.State;
+import dev.mainstay.cluster.servers.ServerError;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+
+/** Keeps an apply from starting a new cluster in the place of one that exists, or has existed. */
+record RefuseSecondCluster(ProvidedCluster provided, Inventory inventory) {
+  void check(ServerRequest request) throws InterruptedException {
+    if (inventory.state() == State.LOST && !request.onlyCreates() && request.replaced().isEmpty()) {
+      throw mastersLost();
+    }
+    boolean isEmpty = inventory.state() == State.NEW && inventory.servers().isEmpty();
+    if (!hasMasters()
+        && (inventory.state() == State.RUNNING
+            || (isEmpty && !provided.unlistedLogins().isEmpty()))) {
+      throw new Failure.Refused(
+          ServerError.MASTER_SERVERS_LOST,
+          "cluster %s was created earlier, but the cluster file includes none of its masters"
+              .formatted(provided.file().name()),
+          Message.of(
+              "Nothing was changed. Keep the current masters in the file until a new group has"
+                  + " joined. To start over, run %s.",
+              mainstay("destroy")));
+    }
+  }
+
+  boolean hasMasters() {
+    return inventory.current(provided.file()).masters().getFirst().hasMachine();
+  }
+
+  Failure mastersLost() {
+    return new Failure.Refused(
+        ServerError.MASTER_SERVERS_LOST,
+        "cluster %s was created earlier, but none of its masters is left"
+            .formatted(provided.file().name()),
+        hasMasters()
+            ? Message.of(
+                "New servers are ready. To rebuild the cluster on them, run %s. To start over, run"
+                    + " %s.",
+                mainstay("etcd restore FILE"), mainstay("destroy"))
+            : Message.of(
+                "Nothing was changed. Check that the credentials belong to the right project. If"
+                    + " the masters are permanently lost, run %s and then %s. To start over, run"
+                    + " %s.",
+                mainstay("apply --only servers/create"),
+                mainstay("etcd restore FILE"),
+                mainstay("destroy")));
+  }
+}

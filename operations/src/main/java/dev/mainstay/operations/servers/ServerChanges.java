@@ -1,0 +1,332 @@
+package dev.mainstay.operations.servers;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.changes.ApplyChanges.Request;
+import dev.mainstay.cluster.changes.ChangeError;
+import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.nodes.gate.Consent;
+import dev.mainstay.cluster.nodes.gate.RemovalGate;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.servers.Departure;
+import dev.mainstay.cluster.servers.Inventory;
+import dev.mainstay.cluster.servers.Inventory.State;
+import dev.mainstay.cluster.servers.Member;
+import dev.mainstay.cluster.servers.ServerError;
+import dev.mainstay.cluster.servers.ServerHealth;
+import dev.mainstay.cluster.servers.ServerPlan;
+import dev.mainstay.cluster.servers.ServerSteps;
+import dev.mainstay.cluster.servers.ServersFeature;
+import dev.mainstay.cluster.servers.ServersFeature.Findings;
+import dev.mainstay.cluster.servers.removal.ServerRemovalFeature;
+import dev.mainstay.cluster.servers.removal.ServerRemovalFeature.Permit;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.provider.NodeGroups;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Proposal;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One inventory, and the plans of an apply that follow from it.
+ *
+ * @param wanted what the cluster file asks for, before the {@code gate} has decided
+ * @param shared the changes of the provider's network and firewall
+ */
+record ServerChanges(
+    FindServerChanges finder,
+    Inventory inventory,
+    ServerSteps steps,
+    ServerPlan wanted,
+    RemovalGate gate,
+    List<String> shared) {
+  private ServerRequest request() {
+    return finder.request();
+  }
+
+  private ClusterSpec file() {
+    return request().file();
+  }
+
+  /** What the whole apply does. */
+  ServerPlan confirmed() {
+    RemovalGate later = new RemovalGate(gate.consent(), gate.isInDoubt(), false);
+    return wanted
+        .removingOnly(one -> later.allows(one.removal()), inventory)
+        .within(file().get(NodeGroups.KEY).maxMonthly(), inventory, steps.prices());
+  }
+
+  /** What the next plans do. */
+  ServerPlan plan() {
+    return confirmed().removingOnly(one -> gate.allows(one.removal()), inventory);
+  }
+
+  HeldRemovals held() {
+    return new HeldRemovals(
+        gate,
+        wanted
+            .removals()
+            .filter(one -> inventory.state() == State.RUNNING && isMember(one))
+            .toList(),
+        steps);
+  }
+
+  private boolean isMember(Departure departure) {
+    return inventory.members().stream()
+        .anyMatch(member ->
+            member.name().equals(departure.node())
+                && inventory.serverOf(member).equals(departure.server()));
+  }
+
+  /** Why the servers will not match the cluster file at the end of this apply. */
+  Optional<Failure> obstacle() {
+    return held().last().or(this::creationObstacle);
+  }
+
+  /** The same, except for the removals that are held. */
+  Optional<Failure> creationObstacle() {
+    if (inventory.doubt().isEmpty()) {
+      return plan().shortage();
+    }
+    List<NodeName> members = inventory.members().stream().map(Member::name).toList();
+    boolean differs =
+        !request().options().replaced().isEmpty()
+            || members.stream()
+                .anyMatch(name ->
+                    request().removable().contains(name) || !NodeGroups.isInGroup(file(), name))
+            || file().get(NodeGroups.KEY).groups().stream()
+                .anyMatch(group -> members.stream().filter(group::has).count() != group.count());
+    return Optional.of(inventory.refusal()).filter(_ -> differs);
+  }
+
+  boolean createsServers() {
+    return request().onlyCreates()
+        || (request().selects(ServerSteps.CREATE)
+            && (!plan().creations().isEmpty() || !shared.isEmpty()));
+  }
+
+  /** A stray server that the user has named may hold the room that an order needs. */
+  boolean deletesStraysFirst() {
+    return inventory.state() == State.RUNNING
+        && request().only().isEmpty()
+        && !plan().creations().isEmpty()
+        && plan().departures().stream()
+            .anyMatch(one -> !isMember(one) && request().removable().contains(one.node()));
+  }
+
+  /** Whether another plan follows the ordinary one. */
+  boolean hasLaterPlan() {
+    ServerPlan all = confirmed();
+    return !all.creations().isEmpty()
+        || !all.replacements().isEmpty()
+        || !all.departures().equals(plan().departures());
+  }
+
+  /** Whether any plan has something to do for the servers. */
+  boolean hasWork() {
+    ServerPlan plan = plan();
+    return !plan.isEmpty()
+        || !shared.isEmpty()
+        || !plan.members().equals(inventory.members())
+        || (hasLaterPlan() && !plan.isShort());
+  }
+
+  /** Whether nothing else has to be done first, in any phase. Stray servers can wait. */
+  boolean onlyReplacesNodes() throws InterruptedException {
+    if (!request().selects(ServerSteps.REPLACE)
+        || plan().replacements().isEmpty()
+        || !plan().members().equals(inventory.members())) {
+      return false;
+    }
+    try {
+      return ReplaceServers.otherWork(preview(List.of(), false).proposal()).isEmpty();
+    } catch (Failure.Failed | Failure.Refused unhealthy) {
+      if (request().replaced().isEmpty()) {
+        throw unhealthy;
+      }
+      throw new Failure.Refused(
+          unhealthy.code(),
+          unhealthy.host(),
+          unhealthy.what(),
+          Message.of(
+              "%s\n"
+                  + "If the cause is a node that you are replacing, power its server off and run"
+                  + " the same command again.",
+              unhealthy.remedy()));
+    }
+  }
+
+  private List<Problem> warnings() {
+    ServerHealth health = new ServerHealth(file(), inventory);
+    if (!inventory.doubt().isEmpty()) {
+      return health.problems(steps.prices());
+    }
+    List<Problem> warnings = new ArrayList<>();
+    for (Departure one : wanted.departures()) {
+      one.server()
+          .filter(health.strays()::contains)
+          .map(server -> ServerHealth.stray(server, steps.prices(), one.removal().data()))
+          .ifPresent(warnings::add);
+    }
+    confirmed()
+        .removals()
+        .filter(one -> isMember(one) && !one.removal().data().isEmpty())
+        .map(one ->
+            Problem.warning(
+                ServerError.SERVER_IN_USE,
+                one.node().value(),
+                "deleting its server also deletes " + String.join(", ", one.removal().data()),
+                "To keep the data, move it before the node is removed."))
+        .forEach(warnings::add);
+    Stream.of(inventory.unproven(file()), held().last(), plan().shortage())
+        .flatMap(Optional::stream)
+        .forEach(failure -> warnings.add(failure.asProblem().asWarning()));
+    return warnings;
+  }
+
+  private Findings findings(ServerPlan shown) {
+    return new Findings(
+        warnings(),
+        Optional.of(shown.summary(inventory, steps.prices())).filter(_ -> !shown.isEmpty()),
+        hasLaterPlan() || obstacle().isPresent());
+  }
+
+  /** The cluster after the ordinary plan. */
+  ManagedCluster target() {
+    if (inventory.state() == State.LOST) {
+      throw new RefuseSecondCluster(finder.provided(), inventory).mastersLost();
+    }
+    ClusterSpec spec =
+        inventory.state() == State.UNKNOWN || (inventory.state() == State.NEW && gate.isInDoubt())
+            ? inventory.current(file())
+            : inventory.owning(steps.servers().clusterId()).keeping(file(), plan().members());
+    return finder
+        .provided()
+        .cluster()
+        .with(
+            spec.with(ServersFeature.FINDINGS, findings(confirmed()))
+                .with(
+                    ServerRemovalFeature.PERMIT,
+                    Optional.of(new Permit(steps, plan().departures(), this::refusal))));
+  }
+
+  /** Why a running node that is missing from the {@link #target} cannot be removed. */
+  private Failure refusal(NodeName node) {
+    if (!inventory.doubt().isEmpty()) {
+      return inventory.refusal();
+    }
+    return new HeldRemovals(
+            gate,
+            wanted.departures().stream().filter(one -> one.node().equals(node)).toList(),
+            steps)
+        .last()
+        .orElseGet(() -> ReplaceServers.changed(node + " has joined"));
+  }
+
+  /** The request for the ordinary plan, in which only listed nodes are replaced. */
+  Request ordinary(List<String> only) {
+    List<NodeName> staying = plan().members().stream().map(Member::name).toList();
+    for (NodeName name : request().removable()) {
+      if (inventory.doubt().isEmpty()
+          && wanted.members().stream().map(Member::name).anyMatch(name::equals)) {
+        throw new Failure.Usage(
+            ChangeError.REMOVED_NODE_IN_FILE,
+            "--remove " + name + ": its group still needs the node",
+            Message.of(
+                "Lower the count of the group first, or run %s.",
+                mainstay("apply --replace " + name)));
+      }
+    }
+    PlanChanges.Wishes options = request().options();
+    Set<NodeName> listed = new HashSet<>(options.replaced());
+    listed.removeAll(request().replaced());
+    return new Request(
+        options.remaining(listed, options.rebooted()),
+        request().named().stream()
+            .filter(name -> !staying.contains(name))
+            .filter(name -> request().removable().contains(name) || inventory.knows(name))
+            .collect(Collectors.toSet()),
+        gate.consent().level() == Consent.Level.REVIEWED,
+        only);
+  }
+
+  NodeApply.Preview preview(List<String> only, boolean withDiff) throws InterruptedException {
+    return finder.nodes().plan(target(), ordinary(only), withDiff);
+  }
+
+  Proposal creation() {
+    ServerPlan plan = plan();
+    return proposal(
+        confirmed(),
+        steps.creation(
+            shared,
+            plan.creations(),
+            inventory.servers().isEmpty(),
+            finder.provided().cluster()::connect),
+        Stream.of(
+                Message.from(
+                    "Another plan then installs Kubernetes on the new servers, and makes all other"
+                        + " changes."))
+            .filter(_ ->
+                request().only().isEmpty()
+                    && inventory.state() != State.LOST
+                    && !plan.creations().isEmpty()),
+        Optional.empty(),
+        "The servers are ready.");
+  }
+
+  Proposal replacement() {
+    if (!inventory.doubt().isEmpty()) {
+      throw inventory.refusal();
+    }
+    List<ServerPlan.Replacement> replacements = plan().replacements();
+    String names =
+        replacements.stream().map(one -> one.node().value()).collect(Collectors.joining(", "));
+    return proposal(
+        plan().removingOnly(this::isMember, inventory),
+        new ReplaceServers(finder, steps).plan(replacements),
+        Stream.of(),
+        Optional.of(
+            "This replaces %s. Each old server is deleted after its pods run on other nodes."
+                .formatted(names)),
+        (obstacle().isPresent()
+                ? "These nodes are replaced: " + names + "."
+                : "The nodes are replaced.")
+            + (replacements.stream().anyMatch(one -> one.successor().group().template().isMaster())
+                ? " Update your kubeconfig, because the masters have changed."
+                : ""));
+  }
+
+  private Proposal proposal(
+      ServerPlan shown,
+      Plan<Action> changes,
+      Stream<Message> notes,
+      Optional<String> danger,
+      String success) {
+    Findings findings = findings(shown);
+    ServerRequest request = request();
+    return new Proposal(
+        file().with(ServersFeature.FINDINGS, findings),
+        changes,
+        findings.warnings(),
+        List.of(),
+        Stream.concat(findings.summary().map(ServerPlan.Summary::text).stream(), notes).toList(),
+        danger,
+        new Proposal.Wording(
+            Message.from(success),
+            finder
+                .nodes()
+                .command(
+                    new Request(request.options(), request.removable(), true, request.only()))));
+  }
+}
