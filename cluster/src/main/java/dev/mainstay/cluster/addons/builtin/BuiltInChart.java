@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.addons.builtin;
 
 import dev.mainstay.bundle.addons.AddonSupply;
+import dev.mainstay.cluster.hosts.ListeningPorts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddressRange;
@@ -26,6 +27,13 @@ import tools.jackson.databind.json.JsonMapper;
 public record BuiltInChart(Map<String, String> files, String values, String prerequisites) {
   public BuiltInChart {
     files = Map.copyOf(files);
+  }
+
+  /** Of the built-in add-ons, only the load balancer uses the network of the hosts. */
+  public static ListeningPorts ports(ClusterSpec spec) {
+    return spec.has(BuiltInAddon.LOAD_BALANCER)
+        ? new ListeningPorts(List.of(7946, 9120, 17472), List.of(7946), List.of())
+        : ListeningPorts.NONE;
   }
 
   /**

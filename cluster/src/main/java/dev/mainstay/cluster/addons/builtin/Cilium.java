@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.addons.builtin;
 
 import dev.mainstay.cluster.health.NodeStartup;
+import dev.mainstay.cluster.hosts.ListeningPorts;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ClusterSpec;
@@ -42,6 +43,16 @@ public final class Cilium {
             own.ignoreDrift(),
             own.ignoreFields(),
             own.serverSideApply()));
+  }
+
+  /**
+   * The ports for health checks, Hubble, the metrics of the agent, the operator and Envoy, and for
+   * VXLAN and Geneve. The user's values decide which of them are in use.
+   */
+  public static ListeningPorts ports(ClusterSpec spec) {
+    return spec.network().plugin() == NetworkSpec.Plugin.CILIUM
+        ? new ListeningPorts(List.of(4240, 4244, 9962, 9963, 9964), List.of(), List.of(8472, 6081))
+        : ListeningPorts.NONE;
   }
 
   /** The values that fit Cilium's chart to the cluster, as JSON. */

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Milestone;
 import dev.mainstay.cluster.pipeline.NodeFiles;
+import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.remote.HostFile;
@@ -15,6 +16,7 @@ import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.FirewallSpec;
 import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.file.FirewallKeys;
 import dev.mainstay.ssh.Hosts;
@@ -93,6 +95,35 @@ public final class FirewallFeature implements Feature {
     return spec.get(FirewallKeys.FIREWALL).isEnabled()
         ? new CheckSources(hosts, spec, cluster.facts()).check(purpose)
         : new FirewallHealth(spec, cluster.facts()).exposure();
+  }
+
+  @Override
+  public List<Problem> warnings(PlanInput input) {
+    ClusterSpec spec = input.spec();
+    boolean closesPorts =
+        spec.get(FirewallKeys.FIREWALL).isEnabled()
+            && spec.network().plugin() == NetworkSpec.Plugin.CILIUM
+            && spec.nodes().stream().anyMatch(node -> hasOpenCiliumPorts(input, node));
+    return closesPorts
+        ? List.of(
+            Problem.warning(
+                FirewallError.FIREWALL_CLOSES_PORTS,
+                "network.firewall",
+                "this apply closes Cilium's TCP ports 9962 to 9964 and UDP port 6081 to machines"
+                    + " outside the cluster",
+                "If such a machine scrapes Cilium's metrics, first add it to"
+                    + " `network.firewall.allow`."))
+        : List.of();
+  }
+
+  private static boolean hasOpenCiliumPorts(PlanInput input, NodeSpec node) {
+    HostFile earlier =
+        new HostFile(RULES, "644", FirewallRules.withOpenCiliumPorts(input.spec(), node));
+    return input
+        .facts()
+        .host(node.name())
+        .filter(host -> host.installed().matches(earlier))
+        .isPresent();
   }
 
   @Override

@@ -1,8 +1,10 @@
 package dev.mainstay.cluster.network.firewall;
 
+import dev.mainstay.cluster.addons.builtin.BuiltInChart;
+import dev.mainstay.cluster.addons.builtin.Cilium;
+import dev.mainstay.cluster.hosts.ListeningPorts;
 import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.Scripts;
-import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
@@ -11,11 +13,11 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.components.EtcdMetricsUrls;
 import dev.mainstay.model.file.FirewallKeys;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,25 +31,41 @@ final class FirewallRules {
   static String of(ClusterSpec spec, NodeSpec node) {
     NetworkSpec network = spec.network();
     List<Cidr> pods = network.pods().all();
-    boolean hasTunnel = network.usesFlannelVxlan() || network.plugin() == NetworkSpec.Plugin.CILIUM;
-    List<Integer> udp = new ArrayList<>(hasTunnel ? List.of(8472) : List.of());
-    if (spec.has(BuiltInAddon.LOAD_BALANCER)) {
-      udp.add(7946);
-    }
+    List<Integer> tunnels = ofFeatures(spec, ListeningPorts::tunnels);
+    Stream<Integer> udp =
+        Stream.concat(tunnels.stream(), ofFeatures(spec, ListeningPorts::udp).stream());
     return Scripts.resource("network/firewall/rules.nft")
         .replace(
             "@ALLOW@\n", perNetwork(spec.get(FirewallKeys.FIREWALL).allow(), "%s saddr %s accept"))
         .replace("@PODS@\n", perNetwork(pods, "%s saddr %s accept"))
-        .replace("@UDP@\n", lines(udp.stream().map("udp dport %s goto from-nodes"::formatted)))
+        .replace("@UDP@\n", lines(udp.map("udp dport %s goto from-nodes"::formatted)))
         .replace(
             "@TCP@\n",
             lines(tcpPorts(spec, node).stream().map("tcp dport %s goto from-cluster"::formatted)))
         .replace(
             "@TUNNEL@\n",
-            hasTunnel
-                ? perNetwork(pods, "udp dport 8472 %1$s saddr %2$s %1$s daddr @nodes-%1$s drop")
-                : "")
+            tunnels.stream()
+                .map(port ->
+                    perNetwork(
+                        pods, "udp dport " + port + " %1$s saddr %2$s %1$s daddr @nodes-%1$s drop"))
+                .collect(Collectors.joining()))
         .replace("@ROUTED@\n", routed(network));
+  }
+
+  /** The rules as release 0.2.0 wrote them, which left some of Cilium's ports open. */
+  static String withOpenCiliumPorts(ClusterSpec spec, NodeSpec node) {
+    return of(spec, node).replaceAll("(?m)^ +(tcp dport 996[234]|udp dport 6081) .*\n", "");
+  }
+
+  private static List<Integer> ofFeatures(
+      ClusterSpec spec, Function<ListeningPorts, List<Integer>> kind) {
+    ListeningPorts flannel =
+        spec.network().usesFlannelVxlan()
+            ? new ListeningPorts(List.of(), List.of(), List.of(8472))
+            : ListeningPorts.NONE;
+    return Stream.of(flannel, Cilium.ports(spec), BuiltInChart.ports(spec))
+        .flatMap(ports -> kind.apply(ports).stream())
+        .toList();
   }
 
   /** Other plugins and service proxies may translate addresses without connection tracking. */
@@ -72,12 +90,7 @@ final class FirewallRules {
       ports.addAll(List.of(2379, 2380, 2381, ProxyConfig.HEALTH_PORT, 10257, 10259));
       ports.addAll(portsIn(settings.etcd(), EtcdMetricsUrls.FLAG));
     }
-    if (spec.has(BuiltInAddon.LOAD_BALANCER)) {
-      ports.addAll(List.of(7946, 9120, 17472));
-    }
-    if (spec.network().plugin() == NetworkSpec.Plugin.CILIUM) {
-      ports.addAll(List.of(4240, 4244));
-    }
+    ports.addAll(ofFeatures(spec, ListeningPorts::tcp));
     ports.removeAll(List.of(SshSpec.DEFAULT_PORT, node.ssh().port()));
     return ports;
   }

@@ -13,15 +13,19 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.steps.NodeScript;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.Cidr;
+import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.FirewallSpec;
+import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.file.FirewallKeys;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,6 +100,43 @@ final class FirewallFeatureTest {
                 .map(id -> EffectiveSpec.of(OFF, empty, id).get(FirewallKeys.FIREWALL).isEnabled()))
         .containsExactly(true, false, false, false);
     assertThat(List.of(released, ClusterIds.generate())).allMatch(ClusterIds::hasFailoverDefaults);
+  }
+
+  @Test
+  void closesAllPortsOfCiliumAndWarnsWhereTheyWereOpen() throws Exception {
+    Path file =
+        Files.writeString(
+            folder.resolve("cluster.yaml"),
+            """
+            name: demo
+            kubernetes: %s
+            masters: {m1: %s}
+            network: {plugin: cilium, firewall: true}
+            """
+                .formatted(KubernetesVersion.DEFAULT, host("m1").settled));
+    ClusterSpec spec = ClusterFile.read(file, folder).spec().orElseThrow();
+    String rules = FirewallRules.of(spec, Fixture.node(spec, "m1"));
+    List<String> added =
+        List.of(
+            "    udp dport 6081 goto from-nodes\n",
+            "    tcp dport 9962 goto from-cluster\n",
+            "    tcp dport 9963 goto from-cluster\n",
+            "    tcp dport 9964 goto from-cluster\n",
+            "    udp dport 6081 ip saddr 10.244.0.0/16 ip daddr @nodes-ip drop\n");
+    assertThat(rules).contains(added);
+    assertThat(FirewallRules.of(ON, Fixture.node(ON, "m1"))).doesNotContain("6081", "9962");
+
+    host("m1").files.put(FirewallFeature.RULES, HostFile.sha256(rules));
+    assertThat(warnings(spec)).isEmpty();
+    String released = added.stream().reduce(rules, (text, rule) -> text.replace(rule, ""));
+    host("m1").files.put(FirewallFeature.RULES, HostFile.sha256(released));
+    assertThat(warnings(spec))
+        .extracting(Problem::code)
+        .containsExactly(FirewallError.FIREWALL_CLOSES_PORTS);
+  }
+
+  private List<Problem> warnings(ClusterSpec spec) {
+    return new FirewallFeature().warnings(Plans.input(spec, facts(), Fixture.bundle(folder)));
   }
 
   @Test
