@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.adoption;
 
 import dev.mainstay.cluster.certificates.KubeadmCertificate;
+import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.Address;
@@ -267,6 +268,7 @@ final class DescribeCluster {
                 "cgroupDriver", "containerRuntimeEndpoint", "failCgroupV1", NodeSpec.PROVIDER_ID));
     fields.remove("resolvConf", "/etc/resolv.conf");
     fields.remove("resolvConf", "/run/systemd/resolve/resolv.conf");
+    fields.remove("resolvConf", HostPaths.POD_RESOLV_CONF);
     return fields;
   }
 

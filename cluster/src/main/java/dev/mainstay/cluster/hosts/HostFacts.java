@@ -11,7 +11,9 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -442,7 +444,10 @@ public record HostFacts(
         all.containsKey("other-network"),
         list(all, "changed").stream().map(ChangedFile::parse).toList(),
         list(all, "nameservers-gone").stream().findFirst(),
-        keyed(all, "hazard"));
+        keyed(all, "hazard"),
+        list(all, "pod-resolv-conf").stream()
+            .findFirst()
+            .map(text -> new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8)));
   }
 
   private static Duration ahead(long theirs, long from, long to) {

@@ -40,6 +40,9 @@ public final class HostPaths {
   /** Tells the scripts on a node that Nodes are named without the domain. */
   public static final String SHORT_NAMES = "/etc/mainstay/short-names";
 
+  /** A copy of the host's resolv.conf without the nameservers that pods cannot reach. */
+  public static final String POD_RESOLV_CONF = "/etc/mainstay/pod-resolv.conf";
+
   /** The {@link NodeIdentity} of a spare. It is deleted when the spare joins. */
   public static final String SPARE = "/etc/mainstay/spare.json";
 
@@ -95,6 +98,7 @@ public final class HostPaths {
                   "/etc/systemd/system/mainstay-etcd-backup.timer",
                   RECOVERY_TOKEN,
                   SHORT_NAMES,
+                  POD_RESOLV_CONF,
                   "/etc/systemd/system/mainstay-proxy.service"),
               HostService.ALL.stream().flatMap(service -> service.paths().stream()))
           .toList();

@@ -21,6 +21,8 @@ import java.util.Optional;
  * @param nameserversGone the kubelet's resolv.conf file, if it does not exist
  * @param hazards conditions that may harm the node later, by their key in {@code observe.sh}, with
  *     their location
+ * @param podResolvConf the content of {@link HostPaths#POD_RESOLV_CONF}, if the kubelet should read
+ *     that file instead
  */
 public record HostSettings(
     String resolvConf,
@@ -32,7 +34,34 @@ public record HostSettings(
     boolean otherNetwork,
     List<ChangedFile> changed,
     Optional<String> nameserversGone,
-    Map<String, String> hazards) {
+    Map<String, String> hazards,
+    Optional<String> podResolvConf) {
+  /** Settings of a host whose kubelet can read the host's own nameservers. */
+  public HostSettings(
+      String resolvConf,
+      Optional<String> loopbackNameserver,
+      boolean hostsReadable,
+      Map<String, String> kernel,
+      List<String> swapAtBoot,
+      List<Mount> mounts,
+      boolean otherNetwork,
+      List<ChangedFile> changed,
+      Optional<String> nameserversGone,
+      Map<String, String> hazards) {
+    this(
+        resolvConf,
+        loopbackNameserver,
+        hostsReadable,
+        kernel,
+        swapAtBoot,
+        mounts,
+        otherNetwork,
+        changed,
+        nameserversGone,
+        hazards,
+        Optional.empty());
+  }
+
   /** Settings of a host without a network for containers. */
   public HostSettings(
       String resolvConf,

@@ -100,9 +100,11 @@ conntrack=/proc/sys/net/netfilter/nf_conntrack_max
 if [ -w $conntrack ] || { [ ! -e $conntrack ] && ! systemd-detect-virt -cq; }; then say conntrack-writable 1; fi
 # a nameserver on the host's loopback or link, or of an IP family that pods lack, is none for a pod; systemd-resolved keeps the real
 # ones in a file of its own, which lies there until the next boot where it was stopped
+# shellcheck disable=SC2016  # awk's fields
+usable='$1 == "nameserver" && $2 !~ /^(127\.|::1$|fe80:)/ && index(pods, $2 ~ /:/ ? "ipv6" : "ipv4")'
 nameservers() {
   [ -e "$1" ] || { echo 0; return; }
-  awk -v pods="$pods" '$1 == "nameserver" && $2 !~ /^(127\.|::1$|fe80:)/ && index(pods, $2 ~ /:/ ? "ipv6" : "ipv4") {count++} END {print count + 0}' "$1"
+  awk -v pods="$pods" "$usable"' {count++} END {print count + 0}' "$1"
 }
 resolv_conf=/etc/resolv.conf
 resolved=/run/systemd/resolve/resolv.conf
@@ -282,6 +284,17 @@ done
 reads=$(sed -n 's/^resolvConf: *"\{0,1\}\([^"]*\).*/\1/p' /var/lib/kubelet/config.yaml 2> /dev/null)
 reads=${reads:-$resolv_conf}
 [ -e "$reads" ] || say nameservers-gone "$reads"
+# The kubelet passes on only the first three nameservers. If unusable ones crowd out others, a new node gets a filtered copy. A node that
+# has a kubelet stays with the kind of file that it has, because a change would restart it.
+filtered=/etc/mainstay/pod-resolv.conf
+loses_nameservers() {
+  awk -v pods="$pods" '$1 == "nameserver" {all++} '"$usable"' && ++kept <= 3 && all > 3 {lost = 1} END {exit !lost}' $resolv_conf
+}
+if [ "$count" = 0 ]; then
+  [ "$reads" != $filtered ] || content pod-resolv-conf $filtered
+elif [ "$reads" = $filtered ] || { [ ! -e /var/lib/kubelet/config.yaml ] && loses_nameservers; }; then
+  say pod-resolv-conf "$(awk -v pods="$pods" "($usable"' && ++kept <= 3) || $1 ~ /^(search|domain|options)$/' $resolv_conf | base64 -w0)"
+fi
 [ -s /etc/mainstay/kubelet-reads ] && kubelet_reads | grep -vxFf /etc/mainstay/kubelet-reads | while read -r _ file; do
   say changed "$file $(diff "$kubelet_read/${file##*/}" "$file" 2> /dev/null | grep '^[<>]' | cut -c1-200 | head -n 50 | base64 -w0)"
 done

@@ -6,11 +6,14 @@ import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.cluster.hosts.ChangedFile;
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.hosts.files.HostFiles;
 import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.nodes.upgrade.LockedReleases;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
 import java.util.List;
@@ -18,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -187,6 +191,48 @@ final class ObserveScriptIT extends ScriptSandbox {
           .as(one.getKey())
           .isEqualTo(one.getValue() == 0);
     }
+  }
+
+  @Test
+  void aNewNodeGetsAFilteredFileIfTheKubeletWouldDropAUsableNameserver() throws Exception {
+    String four =
+        """
+        printf 'nameserver %s\\n' 2001:db8::1 2001:db8::2 192.0.2.1 192.0.2.2 > /etc/resolv.conf
+        echo 'search example.com' >> /etc/resolv.conf
+        """;
+    String reads = "mkdir /var/lib/kubelet; echo 'resolvConf: %s' > /var/lib/kubelet/config.yaml\n";
+    String filtered = reads.formatted(HostPaths.POD_RESOLV_CONF);
+    assertThat(nameserverFiles(four))
+        .containsExactly(
+            "nameserver 192.0.2.1\nnameserver 192.0.2.2\nsearch example.com\n",
+            "resolvConf: /etc/mainstay/pod-resolv.conf");
+    // An existing kubelet is not restarted, whichever file it reads.
+    assertThat(nameserverFiles(four + reads.formatted("/etc/resolv.conf")))
+        .containsExactly("resolvConf: /etc/resolv.conf");
+    assertThat(nameserverFiles("echo nameserver 192.0.2.3 > /etc/resolv.conf\n" + filtered))
+        .containsExactly("nameserver 192.0.2.3\n", "resolvConf: /etc/mainstay/pod-resolv.conf");
+    assertThat(nameserverFiles(four.replace(" 192.0.2.2", "")))
+        .containsExactly("resolvConf: /etc/resolv.conf");
+  }
+
+  /** The filtered file, if there is one, and the line that tells the kubelet what to read. */
+  private List<String> nameserverFiles(String host) throws Exception {
+    ClusterSpec spec = Fixture.spec(1, 1);
+    HostFacts facts = parsed(sandbox(host + script("observe/observe") + " 0 pods=ipv4"));
+    return HostFiles.of(
+            spec,
+            Fixture.node(spec, "w1"),
+            facts,
+            Fixture.ID,
+            Optional.empty(),
+            ProxyConfig.Mode.OTHERS,
+            (_, _) -> List.of())
+        .stream()
+        .flatMap(file ->
+            file.path().equals(HostPaths.POD_RESOLV_CONF)
+                ? Stream.of(file.content())
+                : file.content().lines().filter(line -> line.startsWith("resolvConf:")))
+        .toList();
   }
 
   @Test

@@ -78,9 +78,19 @@ public final class HostFiles {
                 facts.machine().machineId())
             .file());
     files.add(ProxyConfig.render(spec, node, mode, ProxyTimeouts.of(facts.network().roundTrips())));
+    Optional<HostFile> nameservers =
+        facts
+            .settings()
+            .podResolvConf()
+            .filter(_ -> !spec.settingsOf(node).kubelet().containsKey("resolvConf"))
+            .map(text -> new HostFile(HostPaths.POD_RESOLV_CONF, "644", text));
+    nameservers.ifPresent(files::add);
     files.add(
         KubeadmConfig.kubeletPatch(
-            spec, node, facts.settings().resolvConf(), facts.os().cgroup() == 1));
+            spec,
+            node,
+            nameservers.map(HostFile::path).orElse(facts.settings().resolvConf()),
+            facts.os().cgroup() == 1));
     if (node.isMaster()) {
       addMasterFiles(spec, node, facts, files);
     }
