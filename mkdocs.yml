@@ -30,6 +30,7 @@ nav:
           - docs/tasks/api-address.md
           - docs/tasks/terraform.md
           - docs/tasks/providers.md
+          - docs/tasks/prepare-proxmox.md
           - docs/tasks/cloud-provider.md
           - docs/tasks/ci.md
           - docs/tasks/large-clusters.md

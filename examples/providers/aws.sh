@@ -14,6 +14,7 @@ ec2() {
   local code=refused
   case $(< "$errors") in
     *InsufficientInstanceCapacity*) code=sold-out ;;
+    *VcpuLimitExceeded* | *InstanceLimitExceeded*) code=quota ;;
     *RequestLimitExceeded*) code=rate-limited ;;
     *'Could not connect'* | *'Connection was closed'* | *timeout* | *Unavailable* | *InternalError*) code=unavailable ;;
   esac
@@ -74,6 +75,12 @@ case $operation in
     ec2 describe-instance-type-offerings --location-type availability-zone \
       --filters "Name=instance-type,Values=$(field '.types + ["t3.medium"] | unique | join(",")')" |
       jq '{offers: [.InstanceTypeOfferings[] | {type: .InstanceType, location: .Location}]}' ;;
+  verify)
+    ec2 describe-images --include-deprecated --filters "Name=image-id,Values=$(field .image)" |
+      jq --arg image "$(field .image)" '{problems: [select(.Images == []) | "the region has no image \($image)"]}' ;;
+  disks)
+    ec2 describe-instances --instance-ids "$id" | jq '{disks: [.Reservations[].Instances[] | .RootDeviceName as $root | .BlockDeviceMappings[] |
+      select(.Ebs.DeleteOnTermination and .DeviceName != $root and .DeviceName != "/dev/xvda") | "the added volume \(.Ebs.VolumeId)"]}' ;;
   list) servers tag:mainstay-cluster "$(field .cluster)" | jq '{servers: .}' ;;
   get) servers instance-id "$id" | jq '{server: .[0]}' ;;
   create) create ;;

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Writes FOLDER/initrd for an emulated machine, whose kernel has the driver of its disk as a module.
+# Writes FOLDER/initrd for an emulated machine, whose kernel has the drivers of its disk and of its CD drive as modules.
 # Usage: initrd.sh ROOT KERNEL_VERSION FOLDER
 set -euo pipefail
 root=$1 kernel=$2 folder=$3
 initial=$folder/initial
 mkdir -p "$initial"/{bin,dev,lib,new}
 cp "$root/bin/busybox" "$initial/bin/"
-for module in virtio_pci virtio_blk ext4; do modprobe -d "$root" -S "$kernel" --show-depends $module; done |
+for module in virtio_pci virtio_blk virtio_scsi sr_mod ext4; do modprobe -d "$root" -S "$kernel" --show-depends $module; done |
   awk '$1 == "insmod" && !seen[$2]++ {print $2}' | while read -r module; do
   cp "$module" "$initial/lib/"
   echo "/bin/busybox insmod /lib/${module##*/}"

@@ -3,6 +3,8 @@
 # ended; what it says lies in FOLDER/console.
 # Usage: virtual-machine.sh FOLDER KEY.pub ADDRESS BRIDGE KIND. In software emulation, which is too slow for a master: arm64, or selinux
 # (x86_64, enforcing). On User Mode Linux, with AppArmor: unstable.
+# The emulated kind nocloud is a cloud image without an address, a host key or a login. It creates FOLDER/built, and boots when FOLDER/mac
+# has its hardware address, with FOLDER/seed.iso in its CD drive. QEMU's monitor listens at FOLDER/monitor.
 set -euo pipefail
 folder=$1 key=$2 address=$3 bridge=$4 kind=$5
 root=$folder/root cable=vm-${address##*.} suite=bookworm emulator=''
@@ -11,6 +13,10 @@ case $kind in
   # With page table isolation, which KASLR also turns on, the emulator flushes its TLB at every system call.
   arm64) machine=(qemu-system-aarch64 -M virt -cpu cortex-a72 -append "root=/dev/vda rw console=ttyAMA0 mitigations=off nokaslr norandmaps init_on_alloc=0") emulator=qemu-system-arm ;;
   selinux) machine=(qemu-system-x86_64 -M q35 -cpu max -append "root=/dev/vda rw console=ttyS0 security=selinux selinux=1 enforcing=1") emulator=qemu-system-x86 ;;
+  nocloud)
+    machine=(qemu-system-x86_64 -M pc -cpu max -append "root=/dev/vda rw console=ttyS0 mitigations=off nokaslr" -device virtio-scsi-pci
+      -drive "if=none,id=seed,file=$folder/seed.iso,format=raw,media=cdrom" -device "scsi-cd,drive=seed"
+      -monitor "unix:$folder/monitor,server,nowait") emulator=qemu-system-x86 ;;
   unstable) machine=("${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/user-mode-linux/linux") suite=$kind ;;
   *) exit 2 ;;
 esac
@@ -41,18 +47,27 @@ if [ "$kind" = arm64 ]; then
 else
   more=apparmor
   [ "$kind" != selinux ] || more=busybox-static,linux-image-cloud-amd64,policycoreutils,selinux-policy-default,selinux-utils
+  [ "$kind" != nocloud ] || more=busybox-static,linux-image-cloud-amd64,cloud-init,netplan.io
   packages --variant=minbase --include=dbus,iproute2,kmod,libpam-systemd,openssh-server,openssl,procps,systemd,systemd-sysv,udev,$more
 fi
-install -D -m 600 "$key" "$root/root/.ssh/authorized_keys"
-install -D -m 644 /dev/stdin "$root/etc/systemd/network/10-wire.network" << EOF
+if [ "$kind" = nocloud ]; then
+  # cloud-init must not search for a metadata service.
+  echo 'datasource_list: [NoCloud]' > "$root/etc/cloud/cloud.cfg.d/99-test.cfg"
+  rm "$root"/etc/ssh/ssh_host_*
+else
+  install -D -m 600 "$key" "$root/root/.ssh/authorized_keys"
+  install -D -m 644 /dev/stdin "$root/etc/systemd/network/10-wire.network" << EOF
 [Match]
 Type=ether
 [Network]
 Address=$address/24
 Gateway=${address%.*}.1
 EOF
+fi
 mkdir -p "$root/etc/systemd/system/multi-user.target.wants"
 ln -sf /usr/lib/systemd/system/{ssh,systemd-networkd}.service "$root/etc/systemd/system/multi-user.target.wants/"
+# As on Ubuntu, systemd listens in place of sshd.
+[ "$kind" != nocloud ] || { systemctl -q --root "$root" disable ssh.service; systemctl -q --root "$root" enable ssh.socket; }
 ln -sf /usr/lib/systemd/system/multi-user.target "$root/etc/systemd/system/default.target"
 echo "$cable" > "$root/etc/hostname"
 printf '127.0.0.1 localhost\n127.0.1.1 %s\n' "$cable" > "$root/etc/hosts"
@@ -68,7 +83,8 @@ if [ -n "$emulator" ]; then
   machine+=(-accel "tcg,thread=multi" -smp 2 -m 4096 -kernel "$folder/vmlinuz" -initrd "$folder/initrd"
     -drive "file=$folder/disk,format=raw,if=virtio,cache=unsafe"
     -netdev "tap,id=wire,ifname=$cable,script=no,downscript=no" -device "virtio-net-pci,netdev=wire,romfile="
-    -display none -monitor none -serial stdio)
+    -display none -serial stdio)
+  [ "$kind" = nocloud ] || machine+=(-monitor none)
 else
   # kubelet does not start without the speed of the processors, which this kernel does not tell
   printf 'processor\t: %s\ncpu MHz\t\t: 2000.000\n\n' 0 1 > "$root/etc/cpuinfo"
@@ -87,6 +103,11 @@ fi
 truncate -s 12G "$folder/disk"
 mke2fs -q -t ext4 -d "$root" "$folder/disk"
 rm -rf --one-file-system "$root"
+if [ "$kind" = nocloud ]; then
+  touch "$folder/built"
+  until [ -s "$folder/mac" ]; do sleep 0.1; done
+  machine+=(-global "virtio-net-pci.mac=$(< "$folder/mac")")
+fi
 trap 'kill "$runs" 2> /dev/null || true; wait; ip link delete "$cable"' EXIT
 trap 'exit 1' TERM INT
 if [ -n "$emulator" ]; then

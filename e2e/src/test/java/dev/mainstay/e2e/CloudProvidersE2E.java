@@ -134,8 +134,7 @@ final class CloudProvidersE2E implements Machines {
       cluster.isHealthy();
       rebuildsTheOnlyMaster(account);
       cluster.succeeds("reset", "--yes");
-      // Each has a seed. That of m1, which Mainstay did not delete, stays until the destruction.
-      assertThat(account.contents()).startsWith("m2", "w2").hasSize(5);
+      assertThat(account.contents()).containsExactly("m2", "w2");
       cluster.succeeds("destroy", "--yes");
       assertThat(account.contents()).isEmpty();
     }
@@ -159,7 +158,7 @@ final class CloudProvidersE2E implements Machines {
 
     cluster.on("m1", "mv /root/99-zz-mainstay.conf /etc/sysctl.d");
     cluster.succeeds(replace);
-    assertThat(account.contents()).startsWith("m1", "w2").hasSize(4);
+    assertThat(account.contents()).containsExactly("m1", "w2");
   }
 
   private void rebuildsTheOnlyMaster(StandIn account) throws IOException {

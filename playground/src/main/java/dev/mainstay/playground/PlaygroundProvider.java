@@ -129,6 +129,7 @@ public final class PlaygroundProvider {
                         .put("location", location)
                         .put("monthly", price)
                         .put("currency", "EUR")));
+        case "verify" -> verify(request.path("image").asString(""), response);
         case "list" -> response.putArray("servers").addAll(servers());
         case "get" -> response.set("server", target.orElse(null));
         case "create" -> {
@@ -149,6 +150,14 @@ public final class PlaygroundProvider {
       return response;
     } catch (PlaygroundException failure) {
       return error("refused", String.valueOf(failure.getMessage()));
+    }
+  }
+
+  private static void verify(String image, ObjectNode response) {
+    try {
+      options(image);
+    } catch (PlaygroundException _) {
+      response.putArray("problems").add("the playground has no image " + image);
     }
   }
 

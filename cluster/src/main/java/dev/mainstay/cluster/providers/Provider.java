@@ -40,6 +40,14 @@ public interface Provider {
   /** Completes a creation, also one that another process has begun, and powers the server on. */
   void start(Server server) throws InterruptedException;
 
+  /** Whether a new server reads its user data from a medium that {@link #ejectSeed} removes. */
+  default boolean usesSeed() {
+    return false;
+  }
+
+  /** Removes and deletes that medium, if it is still there. cloud-init must be disabled first. */
+  default void ejectSeed(Server server) throws InterruptedException {}
+
   /** Replaces all labels. */
   void label(Server server, Map<String, String> labels) throws InterruptedException;
 

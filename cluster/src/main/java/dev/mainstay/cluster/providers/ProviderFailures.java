@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.providers;
 
 import dev.mainstay.model.Failure;
+import java.util.List;
 
 /** The failures that all providers report in the same words. */
 public final class ProviderFailures {
@@ -19,6 +20,23 @@ public final class ProviderFailures {
         "the provider reports an error: " + why,
         "Check the credentials, the quotas and the key `provider`, then run the same command"
             + " again.");
+  }
+
+  public static Failure quotaReached(String why) {
+    return new Failure.Failed(
+        ProviderError.PROVIDER_REFUSED,
+        "a quota of the account is used up: " + why,
+        "Ask the provider to raise it, delete what you no longer need, or lower a count. A"
+            + " replacement needs room for one more server. Then run the same command again.");
+  }
+
+  /** The result of {@link Provider#verify}, with a phrase for each problem. */
+  public static Failure notPrepared(List<String> problems) {
+    return new Failure.Failed(
+        ProviderError.PROVIDER_REFUSED,
+        "the provider cannot create the servers: " + String.join("; ", problems),
+        "Correct `provider` and `machine`, or prepare the account. See"
+            + " docs/reference/providers.md.");
   }
 
   public static Failure soldOut(String what) {

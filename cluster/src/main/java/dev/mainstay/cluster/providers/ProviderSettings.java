@@ -5,6 +5,7 @@ import dev.mainstay.model.provider.ProviderAccess;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Validates and reads the value of one provider's key. */
@@ -39,7 +40,14 @@ public record ProviderSettings(ProviderAccess access) {
   }
 
   public Optional<String> optionalWord(String key) {
-    return access.settings().containsKey(key) ? Optional.of(word(key, "")) : Optional.empty();
+    return optional(key, "a name", text -> text.matches("\\w[\\w.-]*"));
+  }
+
+  /** A setting without a default. */
+  public Optional<String> optional(String key, String expected, Predicate<String> isValid) {
+    return access.settings().containsKey(key)
+        ? Optional.of(get(key, "", expected, text -> Optional.of(text).filter(isValid)))
+        : Optional.empty();
   }
 
   /** A token is sent without TLS only to this machine. */

@@ -11,9 +11,11 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.SshError;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,6 +31,7 @@ public record FirstBoot(
   public static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private static final Pattern KEY = Pattern.compile("(?m)^ssh-ed25519 [A-Za-z0-9+/]{68}$");
+  private static final List<String> LASTING = List.of(Labels.HOST_KEY);
 
   /** The key with which Mainstay will log in to the servers of {@code group}. */
   public static String loginKey(Hosts hosts, NodeGroup group) {
@@ -63,12 +66,50 @@ public record FirstBoot(
         List.of(Labels.FIRST_KEY, Labels.HOST_KEY),
         "replacing the host key",
         "servers/switch-key");
-    run(server, List.of(Labels.HOST_KEY), "waiting for the node address", "servers/await-address");
+    awaitAddress(server, progress);
+    if (servers.provider().usesSeed()) {
+      progress.at("ejecting its cloud-init seed");
+      run(server, LASTING, "disabling cloud-init", "servers/disable-cloud-init");
+      servers.ejectSeed(server);
+    }
     return servers.label(server, Labels.FIRST_KEY, "");
   }
 
-  /** A booting server may present the key of its image. That key is never accepted. */
+  /** A server can boot without the interface of a network that was attached at the same time. */
+  private void awaitAddress(Server server, Progress progress) throws InterruptedException {
+    if (tryRun(server, LASTING, "servers/await-address", _ -> true).isSuccess()) {
+      return;
+    }
+    progress.at("rebooting it, because no interface has the address " + server.address());
+    run(server, LASTING, "rebooting", "servers/reboot");
+    tryRun(server, LASTING, "servers/rebooted", Output::isSuccess);
+    Output second = tryRun(server, LASTING, "servers/await-address", _ -> true);
+    if (!second.isSuccess()) {
+      throw new Failure.Failed(
+          ServerError.SERVER_NOT_READY,
+          server.name(),
+          "the new server is not ready after a reboot: " + RemoteScripts.message(second, 1),
+          Message.of(
+              "Check that the image configures all interfaces. To order another server, run %s.",
+              mainstay("apply --replace " + Labels.node(server))));
+    }
+  }
+
   private String run(Server server, List<String> trusted, String doing, String script)
+      throws InterruptedException {
+    Output output = tryRun(server, trusted, script, _ -> true);
+    if (!output.isSuccess()) {
+      throw RemoteScripts.failure(Member.of(server, "").in(servers.file()), doing, output);
+    }
+    return output.stdout();
+  }
+
+  /**
+   * Repeats a script until it could log in and the output {@code isFinal}. A booting server may
+   * present the key of its image. That key is never accepted.
+   */
+  private Output tryRun(
+      Server server, List<String> trusted, String script, Predicate<Output> isFinal)
       throws InterruptedException {
     Backoff backoff = new Backoff(timeout);
     String why = "its labels have no host key";
@@ -76,13 +117,17 @@ public record FirstBoot(
       for (String key :
           trusted.stream().flatMap(label -> Labels.key(server, label).stream()).toList()) {
         try (Hosts hosts = connect.get()) {
-          return new RemoteScripts(hosts)
-              .run(
-                  Member.of(server, key).in(servers.file()),
-                  doing,
-                  script,
-                  List.of(server.address()),
-                  timeout);
+          Output output =
+              new RemoteScripts(hosts)
+                  .tryRun(
+                      Member.of(server, key).in(servers.file()),
+                      script,
+                      List.of(server.address()),
+                      timeout);
+          if (isFinal.test(output)) {
+            return output;
+          }
+          why = RemoteScripts.message(output, 1);
         } catch (Failure.Unreachable notYet) {
           why = notYet.what();
         }

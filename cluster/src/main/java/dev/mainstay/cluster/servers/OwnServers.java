@@ -40,20 +40,19 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
   /** See {@link Provider#prepare}. */
   public List<String> prepare(boolean isDryRun) throws InterruptedException {
     NodeGroups groups = file.get(NodeGroups.KEY);
-    int ssh =
-        groups.groups().stream()
-            .map(NodeGroup::template)
-            .findFirst()
-            .orElse(file.masters().getFirst())
-            .ssh()
-            .port();
+    List<NodeSpec> templates =
+        groups.groups().isEmpty()
+            ? List.of(file.masters().getFirst())
+            : groups.groups().stream().map(NodeGroup::template).toList();
     return provider.prepare(
         new SharedSettings(
             file.name().value(),
             clusterId,
             Prices.locations(file),
             groups.allow().stream().map(Cidr::toString).toList(),
-            List.of(ssh, 6443)),
+            Stream.concat(templates.stream().map(node -> node.ssh().port()), Stream.of(6443))
+                .distinct()
+                .toList()),
         isDryRun);
   }
 
@@ -67,7 +66,7 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
     String userData =
         UserData.of(
             firstKey,
-            creation.group().template().ssh().user(),
+            creation.group().template().ssh(),
             Stream.concat(Stream.of(loginKey), file.get(NodeGroups.KEY).sshKeys().stream())
                 .toList());
     for (Iterator<Offer> offers = creation.offers().iterator(); true; ) {
@@ -164,6 +163,10 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
                                 .isPresent())
                     .isPresent())
         .orElseThrow();
+  }
+
+  void ejectSeed(Server server) throws InterruptedException {
+    provider.ejectSeed(current(server));
   }
 
   /** Sets one label, or removes it if {@code value} is empty. */

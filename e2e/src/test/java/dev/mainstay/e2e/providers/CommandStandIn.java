@@ -10,10 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.databind.JsonNode;
 
 /** The protocol of provider programs. The program forwards each request with curl. */
 final class CommandStandIn extends StandIn {
+  /** The responses to optional operations. Any other gets an empty object. */
+  final Map<String, Object> optional = new ConcurrentHashMap<>();
+
   CommandStandIn(Machines machines) throws IOException {
     super(machines);
   }
@@ -64,7 +68,7 @@ final class CommandStandIn extends StandIn {
       case "power-off" -> stop(requireNonNull(vm));
       case "delete" -> delete(requireNonNull(vm));
       default -> {
-        return new Response(200, Map.of());
+        return new Response(200, optional.getOrDefault(text(request, "operation"), Map.of()));
       }
     }
     return failsTasks ? ok("error", Map.of("message", "task failed")) : new Response(200, Map.of());

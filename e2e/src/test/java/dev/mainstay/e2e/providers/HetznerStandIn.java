@@ -6,9 +6,14 @@ import static java.util.Objects.requireNonNull;
 import dev.mainstay.cluster.providers.JsonApi;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -18,6 +23,29 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class HetznerStandIn extends StandIn {
   private static final int PAGE = 2;
+
+  /** An operating system has a name, and a snapshot has only an ID. */
+  private static final List<Map<String, ?>> IMAGES =
+      List.of(
+          Map.of("id", 1, "type", "system", "name", "debian-12", "architecture", "x86"),
+          Map.of("id", 2, "type", "system", "name", "debian-12", "architecture", "arm"),
+          Map.of("id", 3, "type", "system", "name", "debian-13", "architecture", "x86"));
+
+  /** The most servers that the project may have. The API does not reveal it. */
+  volatile int limit = Integer.MAX_VALUE;
+
+  /** These orders are accepted, and their action then fails. */
+  volatile Predicate<Vm> sellsOutLate = _ -> false;
+
+  /** How many of the next attempts to attach a server to its network fail. */
+  volatile int failingAttachments;
+
+  /** For how many reads a network still lists the server that was deleted last. */
+  volatile int networkLag;
+
+  private final Set<String> detached = new HashSet<>();
+  private final Map<String, String> actionErrors = new HashMap<>();
+  private long lastDeleted;
 
   public HetznerStandIn(Machines machines) throws IOException {
     super(machines);
@@ -40,6 +68,13 @@ public final class HetznerStandIn extends StandIn {
     if (path[1].equals("actions")) {
       return ok("action", action(path[2], true));
     }
+    if (path[1].equals("images")) {
+      return IMAGES.stream()
+          .filter(image -> String.valueOf(image.get("id")).equals(path[2]))
+          .findFirst()
+          .map(image -> ok("image", image))
+          .orElse(error(404, "not_found"));
+    }
     String key = path[1] + "/" + path[2];
     Vm vm = vms.get(path[2]);
     if (vm == null && !resources.containsKey(key)) {
@@ -47,9 +82,20 @@ public final class HetznerStandIn extends StandIn {
     }
     switch (path.length == 5 ? path[4] : request.method()) {
       case "GET" -> {
-        return ok(
-            singular(path[1]),
-            vm == null ? withServers(requireNonNull(resources.get(key))) : json(vm));
+        JsonNode found = vm == null ? withServers(requireNonNull(resources.get(key))) : json(vm);
+        if (path[1].equals("networks") && networkLag > 0) {
+          networkLag = networkLag - 1;
+          found.withArrayProperty("servers").add(lastDeleted);
+        }
+        return ok(singular(path[1]), found);
+      }
+      case "attach_to_network" -> {
+        if (!detached.contains(path[2]) && !requireNonNull(vm).address.isEmpty()) {
+          return error(409, "server_already_attached");
+        }
+        return body.path("network").equals(requireNonNull(vm).request.at("/networks/0"))
+            ? ok("action", attach(vm))
+            : error(404, "not_found");
       }
       case "PUT" -> {
         requireNonNull(vm).labels = JsonApi.labels(body);
@@ -66,6 +112,7 @@ public final class HetznerStandIn extends StandIn {
           return new Response(200, Map.of());
         }
         delete(requireNonNull(vm));
+        lastDeleted = Long.parseLong(vm.id);
       }
       default -> throw new IllegalArgumentException(request.path());
     }
@@ -91,11 +138,14 @@ public final class HetznerStandIn extends StandIn {
     }
     Stream<?> all =
         switch (collection) {
-          case "servers" -> listed().stream().map(HetznerStandIn::json);
+          case "servers" -> listed().stream().map(this::json);
+          case "images" ->
+              IMAGES.stream().filter(image -> Objects.equals(image.get("name"), query.get("name")));
           case "locations" ->
               LOCATIONS.stream().map(name -> Map.of("name", name, "network_zone", "eu-central"));
           case "server_types" ->
-              Stream.of(type("retired", "3.0000", false), type("small", "5.0000", true));
+              Stream.of(
+                  type("retired", "arm", "3.0000", false), type("small", "x86", "5.0000", true));
           default ->
               new TreeMap<>(resources)
                   .entrySet().stream()
@@ -146,6 +196,9 @@ public final class HetznerStandIn extends StandIn {
         >= 10) {
       return error(400, "invalid_input");
     }
+    if (vms.size() >= limit) {
+      return refuse(Refusal.QUOTA);
+    }
     Vm vm = new Vm();
     vm.request = body;
     vm.name = text(body, "name");
@@ -165,9 +218,9 @@ public final class HetznerStandIn extends StandIn {
                         .put("status", "initializing")
                         .set("private_net", JSON.createArrayNode()),
                     "action",
-                    newAction(),
+                    sellsOutLate.test(vm) ? failingAction("resource_unavailable") : newAction(),
                     "next_actions",
-                    List.of(newAction()),
+                    List.of(attach(vm)),
                     "root_password",
                     JSON.nullNode())));
   }
@@ -188,23 +241,40 @@ public final class HetznerStandIn extends StandIn {
                 .toList()));
   }
 
+  private Map<String, ?> attach(Vm vm) {
+    if (failingAttachments > 0) {
+      failingAttachments = failingAttachments - 1;
+      detached.add(vm.id);
+      return failingAction("action_failed");
+    }
+    detached.remove(vm.id);
+    return newAction();
+  }
+
+  private Map<String, ?> failingAction(String code) {
+    actionErrors.put(String.valueOf(nextId), code);
+    return newAction();
+  }
+
   private Map<String, ?> newAction() {
     return action(String.valueOf(nextId++), false);
   }
 
   private Map<String, ?> action(String id, boolean isFinished) {
+    String error = actionErrors.getOrDefault(id, failsTasks ? "action_failed" : "");
     return Map.of(
         "id",
         Long.valueOf(id),
         "command",
         "work",
         "status",
-        !isFinished ? "running" : failsTasks ? "error" : "success",
+        !isFinished ? "running" : error.isEmpty() ? "success" : "error",
         "error",
-        failsTasks ? Map.of("code", "action_failed", "message", "task failed") : JSON.nullNode());
+        error.isEmpty() ? JSON.nullNode() : Map.of("code", error, "message", "task failed"));
   }
 
-  private static Map<String, ?> type(String name, String price, boolean isAvailable) {
+  private static Map<String, ?> type(
+      String name, String architecture, String price, boolean isAvailable) {
     return Map.of(
         "name",
         name,
@@ -213,7 +283,7 @@ public final class HetznerStandIn extends StandIn {
         "memory",
         4.0,
         "architecture",
-        "x86",
+        architecture,
         "prices",
         prices(price),
         "locations",
@@ -240,7 +310,7 @@ public final class HetznerStandIn extends StandIn {
         .toList();
   }
 
-  private static ObjectNode json(Vm vm) {
+  private ObjectNode json(Vm vm) {
     return JSON.valueToTree(
         Map.of(
             "id",
@@ -264,16 +334,18 @@ public final class HetznerStandIn extends StandIn {
                 "floating_ips",
                 List.of()),
             "private_net",
-            List.of(
-                Map.of(
-                    "network",
-                    vm.request.at("/networks/0").asLong(1),
-                    "ip",
-                    vm.address,
-                    "alias_ips",
-                    List.of(),
-                    "mac_address",
-                    ""))));
+            detached.contains(vm.id)
+                ? List.of()
+                : List.of(
+                    Map.of(
+                        "network",
+                        vm.request.at("/networks/0").asLong(1),
+                        "ip",
+                        vm.address,
+                        "alias_ips",
+                        List.of(),
+                        "mac_address",
+                        ""))));
   }
 
   @Override

@@ -10,6 +10,9 @@ public interface Machines {
    */
   String boot(String name, String userData, String address) throws IOException;
 
+  /** The CD drive of a running machine is empty from now on. */
+  default void eject(String name) throws IOException {}
+
   void stop(String name);
 
   void delete(String name);

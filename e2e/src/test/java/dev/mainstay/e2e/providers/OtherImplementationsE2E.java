@@ -1,6 +1,7 @@
 package dev.mainstay.e2e.providers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.BundleCache;
@@ -9,7 +10,6 @@ import dev.mainstay.cluster.servers.OwnServers;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,14 +109,11 @@ final class OtherImplementationsE2E {
               new ControlMachine(directory, hosts)
                   .with(
                       account.key(directory),
-                      "type: 2cpu-4gb-40gb, locations: a, image: x",
+                      "type: 2cpu-4gb-40gb, locations: a, image: " + account.image(),
                       "masters: 1")
                   .create())
           .isEmpty();
-      Files.writeString(
-          directory.resolve("seed.iso"),
-          account.resources.values().iterator().next().asString(),
-          StandardCharsets.ISO_8859_1);
+      Files.write(directory.resolve("seed.iso"), account.seed("m1"));
       assertThat(
               new Command(
                       List.of(
@@ -135,12 +132,14 @@ final class OtherImplementationsE2E {
     }
   }
 
+  /** fakepve checks each request against the permissions in the schema of Proxmox's API. */
   @Test
-  void proxmoxWorksWithFakepve() throws Exception {
+  void proxmoxWorksWithFakepveAndThePrivilegesOfTheManual() throws Exception {
+    String token = "mainstay@pve!cli=sesame";
     String port =
         python(
             """
-            import asyncio, socket, sys
+            import asyncio, json, socket, sys
             from fakepve import FakePve
             from fakepve.certs import make_cert
             async def serve():
@@ -148,16 +147,23 @@ final class OtherImplementationsE2E {
                     pve = FakePve(host="127.0.0.1", port=free.getsockname()[1])
                 pve.time_scale = 0.01
                 pve.apitokens.update([sys.argv[1].split("=")])
-                pve.add_vm(100, "m1.demo.internal", status="running")
+                pve.pools["mainstay"] = set()
+                pve.add_vm(100, "m1.demo.internal", status="running", pool="mainstay")
+                for path, privileges in json.loads(sys.argv[2]).items():
+                    pve.grant("mainstay@pve", path, *privileges)
+                pve.storages["local"]["content"] = sys.argv[3]
+                pve.store_file("local", "debian-12.qcow2", 1000, "import")
                 await pve.start(*make_cert(".")[:2])
                 print(pve.port)
                 await asyncio.sleep(600)
             asyncio.run(serve())
             """,
-            StandIn.TOKEN);
+            token,
+            StandIn.JSON.writeValueAsString(ProxmoxManual.grants()),
+            requireNonNull(ProxmoxManual.storages().get("local")));
     String key =
-        "proxmox: {url: 'https://127.0.0.1:%s', token: '%s', network: 10.0.0.0/24, addresses: 10.0.0.2-10.0.0.9"
-            .formatted(port, StandIn.TOKEN);
+        "proxmox: {url: 'https://127.0.0.1:%s', token: '%s', network: 10.0.0.0/24, addresses: 10.0.0.2-10.0.0.9, pool: mainstay, vlan: 20"
+            .formatted(port, token);
     String machine = "type: 2cpu-4gb-40gb, locations: pve1, image: 'local:import/debian-12.qcow2'";
     ControlMachine user = new ControlMachine(directory, hosts);
     assertThat(user.with(key + "}", machine, "masters: 3").create()).contains("certification path");
@@ -168,16 +174,18 @@ final class OtherImplementationsE2E {
 
   @Test
   void theAwsExampleWorksWithMoto() throws Exception {
-    String port =
+    String[] portAndImage =
         python(
-            """
-            import time
-            from moto.server import ThreadedMotoServer
-            server = ThreadedMotoServer("127.0.0.1", 0, verbose=False)
-            server.start()
-            print(server.get_host_and_port()[1])
-            time.sleep(600)
-            """);
+                """
+                import time
+                from moto.ec2.models.amis import AMIS
+                from moto.server import ThreadedMotoServer
+                server = ThreadedMotoServer("127.0.0.1", 0, verbose=False)
+                server.start()
+                print(server.get_host_and_port()[1], AMIS[0]["ami_id"])
+                time.sleep(600)
+                """)
+            .split(" ", -1);
     WholeFile.write(
         directory.resolve("provider"),
         """
@@ -186,14 +194,16 @@ final class OtherImplementationsE2E {
           AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test AWS_DEFAULT_REGION=eu-central-1 '%s'
         """
             .formatted(
-                BIN, directory, port, Path.of("../examples/providers/aws.sh").toAbsolutePath()),
+                BIN,
+                directory,
+                portAndImage[0],
+                Path.of("../examples/providers/aws.sh").toAbsolutePath()),
         "rwx------");
-    livesAndIsDestroyed(
-        new ControlMachine(directory, hosts)
-            .with(
-                "command: ./provider",
-                "type: t3.medium, locations: eu-central-1a, image: ami-12345678",
-                "masters: 1"));
+    ControlMachine user = new ControlMachine(directory, hosts);
+    String machine = "type: t3.medium, locations: eu-central-1a, image: ";
+    assertThat(user.with("command: ./provider", machine + "ami-12345678", "masters: 1").create())
+        .contains("the region has no image ami-12345678");
+    livesAndIsDestroyed(user.with("command: ./provider", machine + portAndImage[1], "masters: 1"));
   }
 
   private void livesAndIsDestroyed(ControlMachine user) throws Exception {
@@ -204,7 +214,9 @@ final class OtherImplementationsE2E {
     assertThat(servers.file().nodes())
         .hasSameSizeAs(user.cluster().spec().nodes())
         .allMatch(NodeSpec::hasMachine);
-    assertThat(servers.resources()).isNotEmpty();
+    assertThat(servers.resources().isEmpty()).isEqualTo(servers.provider().usesSeed());
+    assertThat(servers.provider().addedDisks(servers.provider().servers("demo").getFirst()))
+        .isEmpty();
     assertThat(servers.powerOff(servers.file().nodes().getFirst())).isTrue();
     assertThat(user.destroy()).isEmpty();
     assertThat(servers.provider().servers("demo")).isEmpty();

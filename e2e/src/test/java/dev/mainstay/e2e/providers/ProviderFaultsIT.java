@@ -83,7 +83,7 @@ final class ProviderFaultsIT {
   private ControlMachine asksFor(ControlMachine machine, String nodes) throws IOException {
     return machine.with(
         account.key(machine.directory()),
-        "type: " + account.type() + ", locations: [a, b, c], image: debian-12",
+        "type: " + account.type() + ", locations: [a, b, c], image: " + account.image(),
         nodes);
   }
 

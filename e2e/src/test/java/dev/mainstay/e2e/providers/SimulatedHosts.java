@@ -16,10 +16,12 @@ import dev.mainstay.ssh.SshError;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -44,6 +46,14 @@ final class SimulatedHosts implements Machines, Hosts {
 
   /** For a provider that boots nothing. */
   volatile boolean acceptsAnyLogin;
+
+  /** How many more boots a machine needs until it has its private interface, by node name. */
+  final Map<String, Integer> missingInterfaces = new ConcurrentHashMap<>();
+
+  final List<String> reboots = new CopyOnWriteArrayList<>();
+
+  /** The machines on which cloud-init is disabled. */
+  final Set<String> withoutCloudInit = ConcurrentHashMap.newKeySet();
 
   private final Map<String, String> lastingKeys = new ConcurrentHashMap<>();
   private final AtomicInteger addresses = new AtomicInteger();
@@ -109,7 +119,10 @@ final class SimulatedHosts implements Machines, Hosts {
 
       @Override
       public Output run(RemoteCommand command) {
-        return new Output(0, output(node, command.script()), "");
+        return command.script().equals(Scripts.script("servers/await-address"))
+                && missingInterfaces.getOrDefault(node.name().value(), 0) > 0
+            ? new Output(1, "", "no interface has the address")
+            : new Output(0, output(node, command.script()), "");
       }
 
       @Override
@@ -131,6 +144,13 @@ final class SimulatedHosts implements Machines, Hosts {
     }
     if (script.equals(Scripts.script("servers/switch-key"))) {
       keys.put(name, lastingKeys.get(name));
+    }
+    if (script.equals(Scripts.script("servers/reboot"))) {
+      reboots.add(name);
+      missingInterfaces.merge(name, -1, Integer::sum);
+    }
+    if (script.equals(Scripts.script("servers/disable-cloud-init"))) {
+      withoutCloudInit.add(name);
     }
     if (stored.isEmpty() || empty.contains(name)) {
       return "end\n";

@@ -43,6 +43,7 @@ public abstract class StandIn implements AutoCloseable {
     String location = "a";
     String address = "";
     String userData = "";
+    String seed = "";
     Map<String, String> labels = Map.of();
     JsonNode request = JSON.createObjectNode();
     boolean isRunning;
@@ -106,6 +107,10 @@ public abstract class StandIn implements AutoCloseable {
 
   String type() {
     return "small";
+  }
+
+  String image() {
+    return "debian-12";
   }
 
   /** Serves the API only with TLS from now on. */

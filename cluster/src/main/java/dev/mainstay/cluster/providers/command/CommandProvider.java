@@ -52,6 +52,14 @@ public final class CommandProvider implements Provider {
   }
 
   @Override
+  public void verify(MachineSpec machine) throws InterruptedException {
+    List<String> problems = optionalPhrases(program.read("verify", machine), "problems");
+    if (!problems.isEmpty()) {
+      throw ProviderFailures.notPrepared(problems);
+    }
+  }
+
+  @Override
   public List<Server> servers(String cluster) throws InterruptedException {
     return items(program.read("list", Map.of("cluster", cluster)), "servers").stream()
         .map(CommandProvider::server)
@@ -93,6 +101,11 @@ public final class CommandProvider implements Provider {
   }
 
   @Override
+  public List<String> addedDisks(Server server) throws InterruptedException {
+    return optionalPhrases(program.read("disks", Map.of("id", server.id())), "disks");
+  }
+
+  @Override
   public List<String> prepare(SharedSettings settings, boolean isDryRun)
       throws InterruptedException {
     JsonNode response =
@@ -125,6 +138,15 @@ public final class CommandProvider implements Provider {
   @Override
   public List<String> otherCosts() throws InterruptedException {
     return phrases(program.read("costs", Map.of()).path("costs"));
+  }
+
+  /** Only {@code {}} says that the program does not implement the operation. */
+  private static List<String> optionalPhrases(JsonNode response, String name) {
+    return response.isEmpty()
+        ? List.of()
+        : items(response, name).stream()
+            .map(phrase -> phrase.isString() ? phrase.asString() : phrase.toString())
+            .toList();
   }
 
   private static List<String> phrases(JsonNode list) {

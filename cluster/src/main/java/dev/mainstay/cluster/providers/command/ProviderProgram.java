@@ -50,6 +50,7 @@ record ProviderProgram(Path path) {
     String message = operation + ": " + JsonApi.text(response, "error/message");
     throw switch (JsonApi.text(response, "error/code")) {
       case "sold-out" -> ProviderFailures.soldOut(message);
+      case "quota" -> ProviderFailures.quotaReached(message);
       case "name-taken" -> ProviderFailures.nameTaken(JsonApi.text(request, "name"));
       case "unavailable", "rate-limited" -> ProviderFailures.unavailable(message);
       default -> ProviderFailures.refused(message);

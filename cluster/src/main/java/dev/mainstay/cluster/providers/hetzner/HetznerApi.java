@@ -8,6 +8,7 @@ import dev.mainstay.cluster.providers.JsonApi;
 import dev.mainstay.cluster.providers.Provider;
 import dev.mainstay.cluster.providers.ProviderFailures;
 import dev.mainstay.cluster.providers.ProviderSettings;
+import dev.mainstay.model.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -57,11 +59,22 @@ final class HetznerApi {
     return switch (code) {
       case "not_found" -> Optional.empty();
       case "uniqueness_error" -> throw ProviderFailures.nameTaken(String.valueOf(body.get("name")));
-      case "resource_unavailable", "placement_error" -> throw ProviderFailures.soldOut(message);
       default ->
-          throw response.status() >= 500 || code.equals("timeout")
-              ? ProviderFailures.unavailable(message)
-              : ProviderFailures.refused(message);
+          throw failure(
+              code,
+              message,
+              response.status() >= 500 || code.equals("timeout")
+                  ? ProviderFailures::unavailable
+                  : ProviderFailures::refused);
+    };
+  }
+
+  /** A request and its action report these codes alike. */
+  private static Failure failure(String code, String message, Function<String, Failure> other) {
+    return switch (code) {
+      case "resource_unavailable", "placement_error" -> ProviderFailures.soldOut(message);
+      case "resource_limit_exceeded" -> ProviderFailures.quotaReached(message);
+      default -> other.apply(message);
     };
   }
 
@@ -94,14 +107,17 @@ final class HetznerApi {
 
   /** Waits for all actions of a response. */
   void await(JsonNode response) throws InterruptedException {
-    List<JsonNode> started =
+    awaitAll(
         Stream.of(
                 Stream.of(response.path("action")),
                 response.path("actions").valueStream(),
                 response.path("next_actions").valueStream())
             .flatMap(some -> some)
             .filter(JsonNode::isObject)
-            .toList();
+            .toList());
+  }
+
+  void awaitAll(List<JsonNode> started) throws InterruptedException {
     started.forEach(action -> actions.putIfAbsent(text(action, "id"), action));
     Backoff backoff = new Backoff(Duration.ofMinutes(10));
     for (JsonNode first : started) {
@@ -115,8 +131,11 @@ final class HetznerApi {
         action = actions.getOrDefault(text(first, "id"), first);
       }
       if (!text(action, "status").equals("success")) {
-        throw ProviderFailures.refused(
-            text(action, "command") + ": " + text(action, "error/message"));
+        String code = text(action, "error/code");
+        throw failure(
+            code,
+            "%s: %s (%s)".formatted(text(action, "command"), text(action, "error/message"), code),
+            ProviderFailures::refused);
       }
     }
   }

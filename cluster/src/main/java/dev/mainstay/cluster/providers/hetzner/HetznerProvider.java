@@ -1,10 +1,14 @@
 package dev.mainstay.cluster.providers.hetzner;
 
 import static dev.mainstay.cluster.providers.JsonApi.text;
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.mainstay.cluster.providers.Backoff;
 import dev.mainstay.cluster.providers.JsonApi;
 import dev.mainstay.cluster.providers.Offer;
 import dev.mainstay.cluster.providers.Provider;
+import dev.mainstay.cluster.providers.ProviderError;
 import dev.mainstay.cluster.providers.ProviderFailures;
 import dev.mainstay.cluster.providers.ProviderSettings;
 import dev.mainstay.cluster.providers.ProviderType;
@@ -14,8 +18,12 @@ import dev.mainstay.cluster.providers.ServerOrder;
 import dev.mainstay.cluster.providers.SharedSettings;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.MachineSpec;
+import dev.mainstay.model.Message;
 import java.math.BigDecimal;
+import java.net.URLEncoder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,15 +31,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/**
- * Mutable: one project. Nodes use a private network, and Mainstay logs in at their public
- * addresses.
- */
+/** One project. Nodes use a private network, and Mainstay logs in at their public addresses. */
 public final class HetznerProvider implements Provider {
   public static final ProviderType TYPE =
       new ProviderType(
@@ -39,9 +43,6 @@ public final class HetznerProvider implements Provider {
 
   private final HetznerApi api;
   private final Cidr network;
-
-  /** The responses whose actions {@link #start} waits for, by server ID. */
-  private final Map<String, JsonNode> creations = new ConcurrentHashMap<>();
 
   private HetznerProvider(ProviderSettings settings) {
     settings.allowOnly(List.of("url", "network"), List.of("token"));
@@ -106,6 +107,33 @@ public final class HetznerProvider implements Provider {
         .flatMap(price -> JsonApi.price(price, "price_monthly/net"));
   }
 
+  /** An image has one architecture, and several images can have the same name. */
+  @Override
+  public void verify(MachineSpec machine) throws InterruptedException {
+    String image = machine.image();
+    List<JsonNode> images =
+        image.matches("\\d+")
+            ? api.find("GET", "/images/" + image, Map.of()).stream()
+                .map(response -> response.path("image"))
+                .toList()
+            : api.list(
+                "images", "&include_deprecated=true&name=" + URLEncoder.encode(image, UTF_8));
+    List<String> architectures = images.stream().map(one -> text(one, "architecture")).toList();
+    List<String> problems =
+        images.isEmpty()
+            ? List.of("the project has no image " + image)
+            : api.list("server_types", "").stream()
+                .filter(type -> machine.types().contains(text(type, "name")))
+                .filter(type -> !architectures.contains(text(type, "architecture")))
+                .map(type ->
+                    "the image %s does not exist for %s, the architecture of the type %s"
+                        .formatted(image, text(type, "architecture"), text(type, "name")))
+                .toList();
+    if (!problems.isEmpty()) {
+      throw ProviderFailures.notPrepared(problems);
+    }
+  }
+
   @Override
   public List<Server> servers(String cluster) throws InterruptedException {
     return api.ofCluster("servers", cluster).stream().map(this::server).toList();
@@ -117,12 +145,35 @@ public final class HetznerProvider implements Provider {
         .map(response -> server(response.path("server")));
   }
 
+  /** An order can sell out after it was accepted, so this waits for its actions. */
+  @Override
+  public Server create(ServerOrder order) throws InterruptedException {
+    JsonNode response = send(order);
+    Server server = server(response.path("server"));
+    boolean isCreated = false;
+    try {
+      api.awaitAll(List.of(response.path("action")));
+      isCreated = true;
+      api.await(response);
+    } catch (Failure failure) {
+      if (failure.code() == ProviderError.SERVER_SOLD_OUT) {
+        // What is left of the order would keep the name from the next one.
+        delete(server);
+        throw failure;
+      }
+      // The other actions attach the network and power the server on, which start() repeats.
+      if (!isCreated) {
+        throw failure;
+      }
+    }
+    return server;
+  }
+
   /**
    * Orders are sent one at a time, so that no placement group is overbooked. The servers still boot
    * in parallel.
    */
-  @Override
-  public synchronized Server create(ServerOrder order) throws InterruptedException {
+  private synchronized JsonNode send(ServerOrder order) throws InterruptedException {
     Map<String, Object> body =
         new HashMap<>(
             new SharedResources(api, order.cluster(), order.clusterId()).referencesFor(order));
@@ -142,19 +193,48 @@ public final class HetznerProvider implements Provider {
             order.userData(),
             "start_after_create",
             true));
-    JsonNode response = api.send("POST", "/servers", body);
-    Server server = server(response.path("server"));
-    creations.put(server.id(), response);
-    return server;
+    return api.send("POST", "/servers", body);
   }
 
   @Override
-  public void start(Server server) throws InterruptedException {
-    JsonNode creation = creations.remove(server.id());
-    if (creation != null) {
-      api.await(creation);
-    } else if (server.hasState("off")) {
-      act(server, "poweron");
+  public void start(Server ordered) throws InterruptedException {
+    Server server = settled(ordered);
+    if (server.address().isEmpty()) {
+      attach(server);
+    }
+    if (server.hasState("off")) {
+      act(server, "poweron", Map.of());
+    }
+  }
+
+  /** The server after the actions of its creation, which another process may have begun. */
+  private Server settled(Server ordered) throws InterruptedException {
+    Backoff backoff = new Backoff(Duration.ofMinutes(10));
+    Server server;
+    do {
+      server = server(api.send("GET", "/servers/" + ordered.id(), Map.of()).path("server"));
+    } while ((server.hasState("initializing") || server.hasState("starting")) && backoff.pause());
+    return server;
+  }
+
+  private void attach(Server server) throws InterruptedException {
+    long id =
+        new SharedResources(api, server.label(CLUSTER), server.label(ID)).required("networks");
+    try {
+      act(server, "attach_to_network", Map.of("network", id));
+    } catch (Failure failure) {
+      // The first attempt may have finished in the meantime.
+      if (settled(server).address().isEmpty()) {
+        throw failure.code() == ProviderError.PROVIDER_UNAVAILABLE
+            ? failure
+            : new Failure.Failed(
+                ProviderError.PROVIDER_REFUSED,
+                server.name(),
+                "the server cannot be attached to the private network: " + failure.what(),
+                Message.of(
+                    "Run the same command again. To order another server instead, run %s.",
+                    mainstay("apply --replace " + server.name().split("\\.", 2)[0])));
+      }
     }
   }
 
@@ -165,11 +245,11 @@ public final class HetznerProvider implements Provider {
 
   @Override
   public void powerOff(Server server) throws InterruptedException {
-    act(server, "poweroff");
+    act(server, "poweroff", Map.of());
   }
 
-  private void act(Server server, String action) throws InterruptedException {
-    api.await(api.send("POST", "/servers/" + server.id() + "/actions/" + action, Map.of()));
+  private void act(Server server, String action, Map<String, ?> body) throws InterruptedException {
+    api.await(api.send("POST", "/servers/" + server.id() + "/actions/" + action, body));
   }
 
   @Override
@@ -202,15 +282,33 @@ public final class HetznerProvider implements Provider {
   /** Deleting a network would disconnect whatever else is attached to it. */
   @Override
   public void deleteResource(Resource resource) throws InterruptedException {
-    JsonNode network =
-        api.find("GET", "/" + resource.id(), Map.of())
-            .orElse(MissingNode.getInstance())
-            .path("network");
-    if (!network.path("servers").isEmpty() || !network.path("load_balancers").isEmpty()) {
-      throw ProviderFailures.refused(
-          "other servers or load balancers must first be detached from the " + resource.name());
+    Backoff lag = new Backoff(Duration.ofMinutes(1));
+    while (true) {
+      JsonNode network =
+          api.find("GET", "/" + resource.id(), Map.of())
+              .orElse(MissingNode.getInstance())
+              .path("network");
+      if (!network.path("load_balancers").isEmpty() || anyExists(network.path("servers"))) {
+        throw ProviderFailures.refused(
+            "other servers or load balancers must first be detached from the " + resource.name());
+      }
+      if (network.path("servers").isEmpty()) {
+        api.delete("/" + resource.id());
+        return;
+      }
+      if (!lag.pause()) {
+        throw ProviderFailures.refused("the " + resource.name() + " still lists deleted servers");
+      }
     }
-    api.delete("/" + resource.id());
+  }
+
+  private boolean anyExists(JsonNode serverIds) throws InterruptedException {
+    for (JsonNode id : serverIds) {
+      if (get(id.asString()).filter(server -> !server.hasState("deleting")).isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override

@@ -154,7 +154,7 @@ record SharedResources(HetznerApi api, String cluster, String clusterId) {
     }
   }
 
-  private long required(String collection) throws InterruptedException {
+  long required(String collection) throws InterruptedException {
     return id(
         own(collection).stream()
             .findFirst()

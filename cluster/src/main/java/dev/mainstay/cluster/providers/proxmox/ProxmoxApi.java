@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.cluster.providers.Backoff;
 import dev.mainstay.cluster.providers.JsonApi;
+import dev.mainstay.cluster.providers.ProviderError;
 import dev.mainstay.cluster.providers.ProviderFailures;
 import dev.mainstay.model.Failure;
 import java.io.ByteArrayOutputStream;
@@ -12,6 +13,7 @@ import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,6 +22,11 @@ import tools.jackson.databind.JsonNode;
 /** The errors, tasks and uploads of https://pve.proxmox.com/pve-docs/api-viewer. */
 record ProxmoxApi(JsonApi api) {
   private static final String FORM = "application/x-www-form-urlencoded";
+  private static final Pattern BUSY = Pattern.compile("got (lock request )?timeout");
+  private static final Pattern FULL = Pattern.compile("(?i)no space|out of space|free space");
+
+  /** Proxmox itself waits for ten seconds or more in each. */
+  private static final int ATTEMPTS = 5;
 
   JsonNode get(String path) throws InterruptedException {
     return send("GET", path, FORM, new byte[0]).path("data");
@@ -38,17 +45,65 @@ record ProxmoxApi(JsonApi api) {
     return response.status() != 400 && text(checked("GET " + path, response), "data").equals(id);
   }
 
-  /** Sends a request, and waits for its task if it starts one. */
+  /** The names of the hosts that are online, sorted. */
+  List<String> onlineHosts() throws InterruptedException {
+    return list("/nodes").stream()
+        .filter(ProxmoxApi::isOnline)
+        .map(host -> text(host, "node"))
+        .sorted()
+        .toList();
+  }
+
+  static boolean isOnline(JsonNode host) {
+    return text(host, "status").equals("online");
+  }
+
+  /** The content types of each storage that is active on {@code host} and that the token sees. */
+  Map<String, List<String>> storages(String host) throws InterruptedException {
+    return list(hostPath(host) + "/storage").stream()
+        .filter(storage -> storage.path("active").asInt(0) == 1)
+        .collect(
+            Collectors.toMap(
+                storage -> text(storage, "storage"),
+                storage -> List.of(text(storage, "content").split(",", -1))));
+  }
+
+  /** The IDs of the volumes with the content type {@code content}. */
+  List<String> volumes(String host, String storage, String content) throws InterruptedException {
+    return list(storagePath(host, storage) + "/content?content=" + content).stream()
+        .map(volume -> text(volume, "volid"))
+        .toList();
+  }
+
+  /** What the token may do on a path of the access control list, such as {@code /pool/k8s}. */
+  Set<String> privileges(String path) throws InterruptedException {
+    return Set.copyOf(get("/access/permissions?path=" + encode(path)).path(path).propertyNames());
+  }
+
+  /**
+   * Sends a request, and waits for its task if it starts one. It repeats one that has timed out on
+   * a lock or on a busy storage.
+   */
   void change(String method, String path, Map<String, ?> fields) throws InterruptedException {
-    await(
-        send(
-            method,
-            path,
-            FORM,
-            fields.entrySet().stream()
-                .map(field -> field.getKey() + "=" + encode(String.valueOf(field.getValue())))
-                .collect(Collectors.joining("&"))
-                .getBytes(UTF_8)));
+    byte[] form =
+        fields.entrySet().stream()
+            .map(field -> field.getKey() + "=" + encode(String.valueOf(field.getValue())))
+            .collect(Collectors.joining("&"))
+            .getBytes(UTF_8);
+    Backoff backoff = new Backoff(Duration.ofMinutes(30));
+    for (int attempt = 1; true; attempt++) {
+      try {
+        await(send(method, path, FORM, form));
+        return;
+      } catch (Failure failure) {
+        if (failure.code() != ProviderError.PROVIDER_REFUSED
+            || !BUSY.matcher(failure.what()).find()
+            || attempt == ATTEMPTS
+            || !backoff.pause()) {
+          throw failure;
+        }
+      }
+    }
   }
 
   /** Proxmox's parser needs the fields and the headers in this order. */
@@ -79,6 +134,14 @@ record ProxmoxApi(JsonApi api) {
             body.toByteArray()));
   }
 
+  static String hostPath(String host) {
+    return "/nodes/" + encode(host);
+  }
+
+  static String storagePath(String host, String storage) {
+    return hostPath(host) + "/storage/" + encode(storage);
+  }
+
   static String encode(String text) {
     return URLEncoder.encode(text, UTF_8);
   }
@@ -104,7 +167,14 @@ record ProxmoxApi(JsonApi api) {
 
   /** The API has no error codes. */
   private static Failure failure(String message) {
-    return Pattern.compile("(?i)no space|out of space|free space").matcher(message).find()
+    if (BUSY.matcher(message).find()) {
+      return new Failure.Failed(
+          ProviderError.PROVIDER_REFUSED,
+          "a Proxmox host or its storage is busy: " + message,
+          "Wait until its other tasks, such as backups, have finished. Then run the same command"
+              + " again.");
+    }
+    return FULL.matcher(message).find()
         ? ProviderFailures.soldOut(message)
         : ProviderFailures.refused(message);
   }
@@ -118,12 +188,7 @@ record ProxmoxApi(JsonApi api) {
     do {
       String result =
           text(
-              get(
-                  "/nodes/"
-                      + encode(task.split(":", -1)[1])
-                      + "/tasks/"
-                      + encode(task)
-                      + "/status"),
+              get(hostPath(task.split(":", -1)[1]) + "/tasks/" + encode(task) + "/status"),
               "exitstatus");
       if (result.equals("OK") || result.startsWith("WARNINGS")) {
         return;

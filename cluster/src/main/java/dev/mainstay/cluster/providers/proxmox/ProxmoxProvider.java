@@ -1,7 +1,10 @@
 package dev.mainstay.cluster.providers.proxmox;
 
 import static dev.mainstay.cluster.providers.JsonApi.text;
+import static dev.mainstay.cluster.providers.proxmox.AddedDisks.SYSTEM_DISK;
 import static dev.mainstay.cluster.providers.proxmox.ProxmoxApi.encode;
+import static dev.mainstay.cluster.providers.proxmox.ProxmoxApi.hostPath;
+import static dev.mainstay.cluster.providers.proxmox.ProxmoxApi.isOnline;
 
 import dev.mainstay.cluster.providers.Backoff;
 import dev.mainstay.cluster.providers.JsonApi;
@@ -19,14 +22,17 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.MachineSpec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -43,18 +49,27 @@ public final class ProxmoxProvider implements Provider {
 
   private static final Pattern SIZE =
       Pattern.compile("([1-9]\\d{0,2})cpu-([1-9]\\d{0,3})gb-([1-9]\\d{0,4})gb");
-  private static final Pattern SEED =
-      Pattern.compile("[^,]+:iso/mainstay_([^_]+)_([^_]+)_\\w+\\.iso");
   private static final String TYPE_TAG = "mainstay-type";
   private static final String ADDRESS_TAG = "mainstay-address";
   private static final String ID_TAG = "mainstay-vm";
 
+  /**
+   * Precedes the tags in the description of a new VM in a pool, until {@link #start} sets them.
+   * Recent versions of qemu-server check the privilege for tags before they add the VM to its pool.
+   */
+  private static final String FIRST_TAGS = "Mainstay is creating this VM with the tags ";
+
   private final ProviderSettings settings;
   private final ProxmoxApi api;
   private final StaticAddresses addresses;
-  private final String storage;
-  private final String isoStorage;
-  private final String bridge;
+  private final VmSettings vms;
+  private final Seeds seeds;
+
+  /**
+   * Proxmox allows a resize only ten seconds, and parallel tasks on one storage exceed that or time
+   * out on its lock.
+   */
+  private final Lock storage = new ReentrantLock(true);
 
   /** It has no default, because a node's provider ID is immutable. */
   private final Optional<String> region;
@@ -66,6 +81,8 @@ public final class ProxmoxProvider implements Provider {
             "storage",
             "isoStorage",
             "bridge",
+            "vlan",
+            "pool",
             "region",
             "network",
             "addresses",
@@ -80,9 +97,8 @@ public final class ProxmoxProvider implements Provider {
                 settings.url("").replaceFirst("/api2/json$", "") + "/api2/json",
                 "PVEAPIToken="));
     addresses = new StaticAddresses(settings);
-    storage = settings.word("storage", "local-lvm");
-    isoStorage = settings.word("isoStorage", "local");
-    bridge = settings.word("bridge", "vmbr0");
+    vms = VmSettings.of(settings);
+    seeds = new Seeds(api, vms.isoStorage());
     region = settings.optionalWord("region");
   }
 
@@ -100,15 +116,24 @@ public final class ProxmoxProvider implements Provider {
   }
 
   @Override
+  public void verify(MachineSpec machine) throws InterruptedException {
+    new Prerequisites(api, vms).require(machine);
+  }
+
+  @Override
   public List<Server> servers(String cluster) throws InterruptedException {
-    return all().stream().filter(server -> server.label(CLUSTER).equals(cluster)).toList();
+    List<Server> all = all();
+    if (all.isEmpty()) {
+      new Prerequisites(api, vms).requireListing();
+    }
+    return all.stream().filter(server -> server.label(CLUSTER).equals(cluster)).toList();
   }
 
   private List<Server> all() throws InterruptedException {
-    List<Server> all =
-        api.list("/cluster/resources?type=vm").stream()
-            .map(vm -> server(text(vm, "vmid"), text(vm, "node"), vm))
-            .toList();
+    List<Server> all = new ArrayList<>();
+    for (JsonNode vm : api.list("/cluster/resources?type=vm")) {
+      all.add(server(text(vm, "vmid"), text(vm, "node"), vm));
+    }
     all.forEach(addresses::note);
     return all;
   }
@@ -134,80 +159,38 @@ public final class ProxmoxProvider implements Provider {
   }
 
   /** Names need not be unique, but IDs must. The ID therefore follows from the name. */
+  private static String idOf(String name) {
+    return String.valueOf(
+        1_000_000 + Long.parseLong(HostFile.sha256(name).substring(0, 12), 16) % 998_000_000);
+  }
+
   @Override
   public Server create(ServerOrder order) throws InterruptedException {
-    String id =
-        String.valueOf(
-            1_000_000
-                + Long.parseLong(HostFile.sha256(order.name()).substring(0, 12), 16) % 998_000_000);
+    String id = idOf(order.name());
     if (!api.isFree(id)) {
       throw ProviderFailures.nameTaken(order.name() + " (VM " + id + ")");
     }
     all();
     String address = addresses.assign(id);
-    String unique = HostFile.sha256(order.userData());
-    String mac = "02" + unique.substring(0, 10).replaceAll("..", ":$0");
-    String file =
-        "mainstay_%s_%s_%s.iso"
-            .formatted(order.cluster(), order.clusterId(), unique.substring(0, 12));
-    String seed = isoStorage + ":iso/" + file;
-    api.upload(
-        storagePath(order.location(), isoStorage),
-        file,
-        SeedImage.of(
-            Map.of(
-                "user-data",
-                order.userData(),
-                "meta-data",
-                "instance-id: i-%s\nlocal-hostname: %s\n".formatted(unique, order.name()),
-                "network-config",
-                addresses.networkConfig(address, mac))));
+    String mac = "02" + HostFile.sha256(order.userData()).substring(0, 10).replaceAll("..", ":$0");
+    String seed = seeds.upload(order, addresses.networkConfig(address, mac));
     Map<String, String> labels = new HashMap<>(order.labels());
     labels.putAll(Map.of(TYPE_TAG, order.type(), ADDRESS_TAG, address, ID_TAG, id));
-    Matcher size = size(order.type());
-    // Cloud kernels may have no driver for IDE, and some images do not boot without a serial port.
-    Map<String, Object> vm =
-        new HashMap<>(
-            Map.of(
-                "ostype",
-                "l26",
-                "cpu",
-                "x86-64-v2-AES",
-                "scsihw",
-                "virtio-scsi-single",
-                "boot",
-                "order=scsi0",
-                "serial0",
-                "socket",
-                "onboot",
-                1));
+    Map<String, Object> vm = hardware(order, mac, seed);
+    vm.putAll(Map.of("vmid", id, "name", order.name()));
     vm.putAll(
-        Map.of(
-            "vmid",
-            id,
-            "name",
-            order.name(),
-            "tags",
-            tags(labels),
-            "cores",
-            size.group(1),
-            "memory",
-            Integer.parseInt(size.group(2)) * 1024,
-            "scsi0",
-            storage + ":0,import-from=" + order.image(),
-            "scsi1",
-            seed + ",media=cdrom",
-            "net0",
-            "virtio=" + mac + ",bridge=" + bridge));
+        vms.pool()
+            .map(pool -> Map.of("pool", pool, "description", FIRST_TAGS + tags(labels)))
+            .orElse(Map.of("tags", tags(labels))));
     try {
-      api.change("POST", "/nodes/" + encode(order.location()) + "/qemu", vm);
+      changeDisks("POST", hostPath(order.location()) + "/qemu", vm);
     } catch (Failure failure) {
       if (failure.code() == ProviderError.PROVIDER_UNAVAILABLE) {
         throw failure;
       }
       Optional<Server> owner = get(id);
       if (owner.filter(found -> found.labels().equals(labels)).isEmpty()) {
-        api.change("DELETE", volumePath(order.location(), seed), Map.of());
+        seeds.delete(order.location(), seed);
       }
       throw owner.isEmpty()
           ? failure
@@ -216,14 +199,66 @@ public final class ProxmoxProvider implements Provider {
     return read(id, order.location());
   }
 
+  private Map<String, Object> hardware(ServerOrder order, String mac, String seed) {
+    Matcher size = size(order.type());
+    Map<String, Object> vm = new HashMap<>();
+    vm.put("ostype", "l26");
+    vm.put("onboot", 1);
+    vm.put("cpu", "x86-64-v2-AES");
+    vm.put("cores", size.group(1));
+    vm.put("memory", Integer.parseInt(size.group(2)) * 1024);
+    vm.put("scsihw", "virtio-scsi-single");
+    vm.put("boot", "order=" + SYSTEM_DISK);
+    vm.put(SYSTEM_DISK, vms.storage() + ":0,import-from=" + order.image());
+    vm.put(Seeds.DRIVE, seed + ",media=cdrom");
+    // Some images do not boot without a serial port.
+    vm.put("serial0", "socket");
+    vm.put(
+        "net0",
+        "virtio=%s,bridge=%s%s"
+            .formatted(mac, vms.bridge(), vms.vlan().map(tag -> ",tag=" + tag).orElse("")));
+    return vm;
+  }
+
+  private void changeDisks(String method, String path, Map<String, ?> fields)
+      throws InterruptedException {
+    storage.lockInterruptibly();
+    try {
+      api.change(method, path, fields);
+    } finally {
+      storage.unlock();
+    }
+  }
+
   @Override
   public void start(Server server) throws InterruptedException {
-    if (!server.hasState("running")) {
+    if (text(api.get(path(server) + "/config"), "description").startsWith(FIRST_TAGS)) {
       api.change(
           "PUT",
+          path(server) + "/config",
+          Map.of("tags", tags(server.labels()), "delete", "description"));
+    }
+    if (!server.hasState("running")) {
+      changeDisks(
+          "PUT",
           path(server) + "/resize",
-          Map.of("disk", "scsi0", "size", size(server.type()).group(3) + "G"));
+          Map.of("disk", SYSTEM_DISK, "size", size(server.type()).group(3) + "G"));
       api.change("POST", path(server) + "/status/start", Map.of());
+    }
+  }
+
+  @Override
+  public boolean usesSeed() {
+    return true;
+  }
+
+  /** Proxmox refuses to migrate a VM with an image from a local storage in its drive. */
+  @Override
+  public void ejectSeed(Server server) throws InterruptedException {
+    Optional<String> seed = Seeds.attached(server, api.get(path(server) + "/config"));
+    if (seed.isPresent()) {
+      api.change("PUT", path(server) + "/config", Map.of(Seeds.DRIVE, "none,media=cdrom"));
+      seeds.delete(server.location(), seed.get());
     }
   }
 
@@ -248,11 +283,21 @@ public final class ProxmoxProvider implements Provider {
     if (!server.hasState("off")) {
       powerOff(server);
     }
-    api.change("DELETE", path(server) + "?purge=1", Map.of());
-    Matcher seed = SEED.matcher(text(config, "scsi1"));
-    if (seed.lookingAt() && seed.group(2).equals(server.label(ID))) {
-      api.change("DELETE", volumePath(server.location(), seed.group()), Map.of());
+    changeDisks("DELETE", path(server) + "?purge=1", Map.of());
+    Optional<String> seed = Seeds.attached(server, config);
+    if (seed.isPresent()) {
+      seeds.delete(server.location(), seed.get());
     }
+  }
+
+  /** A disk that is added or detached at the next start is in only one of the two views. */
+  @Override
+  public List<String> addedDisks(Server server) throws InterruptedException {
+    return Stream.of(api.get(path(server) + "/config"), api.get(path(server) + "/config?current=1"))
+        .flatMap(config -> AddedDisks.in(server.id(), config))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   @Override
@@ -266,26 +311,9 @@ public final class ProxmoxProvider implements Provider {
     return List.of();
   }
 
-  /** The seeds. All hosts list those on a shared storage. */
   @Override
   public List<Resource> resources(String cluster) throws InterruptedException {
-    Map<String, Resource> seeds = new TreeMap<>();
-    for (String host :
-        api.list("/nodes").stream()
-            .filter(ProxmoxProvider::isOnline)
-            .map(host -> text(host, "node"))
-            .sorted()
-            .toList()) {
-      for (JsonNode volume : api.list(storagePath(host, isoStorage) + "/content?content=iso")) {
-        Matcher seed = SEED.matcher(text(volume, "volid"));
-        if (seed.matches() && seed.group(1).equals(cluster)) {
-          seeds.putIfAbsent(
-              seed.group(),
-              new Resource(volumePath(host, seed.group()), "image " + seed.group(), seed.group(2)));
-        }
-      }
-    }
-    return List.copyOf(seeds.values());
+    return seeds.of(cluster);
   }
 
   @Override
@@ -305,24 +333,12 @@ public final class ProxmoxProvider implements Provider {
     return size;
   }
 
-  private static boolean isOnline(JsonNode host) {
-    return text(host, "status").equals("online");
-  }
-
   private static String path(Server server) {
     return path(server.id(), server.location());
   }
 
   private static String path(String id, String host) {
-    return "/nodes/" + encode(host) + "/qemu/" + encode(id);
-  }
-
-  private static String storagePath(String host, String storage) {
-    return "/nodes/" + encode(host) + "/storage/" + encode(storage);
-  }
-
-  private static String volumePath(String host, String volume) {
-    return storagePath(host, volume.split(":", 2)[0]) + "/content/" + encode(volume);
+    return hostPath(host) + "/qemu/" + encode(id);
   }
 
   private static String tags(Map<String, String> labels) {
@@ -332,9 +348,23 @@ public final class ProxmoxProvider implements Provider {
         .collect(Collectors.joining(";"));
   }
 
-  private Server server(String id, String host, JsonNode vm) {
+  /** {@code vm} is an entry of the listing, or a status. */
+  private String tagsOf(String id, String host, JsonNode vm) throws InterruptedException {
+    if (!text(vm, "tags").isEmpty()
+        || !id.equals(idOf(text(vm, "name")))
+        || text(vm, "status").equals("unknown")) {
+      return text(vm, "tags");
+    }
+    JsonNode config = api.get(path(id, host) + "/config");
+    String description = text(config, "description");
+    return description.startsWith(FIRST_TAGS)
+        ? description.substring(FIRST_TAGS.length()).strip()
+        : text(config, "tags");
+  }
+
+  private Server server(String id, String host, JsonNode vm) throws InterruptedException {
     Map<String, String> tags = new HashMap<>();
-    for (String tag : text(vm, "tags").split(";", -1)) {
+    for (String tag : tagsOf(id, host, vm).split(";", -1)) {
       String[] parts = tag.split("\\.", 2);
       tags.put(parts[0], parts.length == 2 ? parts[1] : "");
     }
