@@ -10,6 +10,7 @@ import dev.mainstay.model.PoolSpec;
 import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
+import dev.mainstay.model.provider.Placement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -232,7 +233,8 @@ public record Inventory(
         .noneMatch(NodeSpec::isMaster)) {
       return NodeGroups.withoutServers(file);
     }
-    return withHistory(NodeGroups.withMembers(file, nodes));
+    return withHistory(NodeGroups.withMembers(file, nodes))
+        .with(Placement.KEY, PlannedZones.placements(servers));
   }
 
   /** {@code file} with the ID, and with what only the stored configuration has. */

@@ -24,17 +24,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Single incidents in the simulated cluster. They show that each action happens, and when. */
 final class ScenarioTest {
   private World world = new World(1, World.Setup.SMALL, Regression.NONE);
 
-  private void use(int masters, int workers, int spares, boolean hasZones, boolean hasMaintenance) {
+  private void use(int masters, int workers, int spares, int zones, boolean hasMaintenance) {
     world =
         new World(
             1,
             new World.Setup(
-                masters, workers, spares, Duration.ofMinutes(2), 1, 1, hasZones, hasMaintenance),
+                masters, workers, spares, Duration.ofMinutes(2), 1, 1, zones, hasMaintenance),
             Regression.NONE);
   }
 
@@ -137,7 +139,7 @@ final class ScenarioTest {
 
   @Test
   void aWholeZoneIsNeitherFencedNorReplaced() {
-    use(3, 9, 1, true, false);
+    use(3, 9, 1, 3, false);
     List<Machine> zone =
         world.machines.values().stream()
             .filter(machine -> machine.hasJoined && machine.zone.equals("zone-0"))
@@ -151,9 +153,45 @@ final class ScenarioTest {
     assertThat(world.fenced).isEmpty();
   }
 
+  /** With five zones, each node is alone in its zone. */
+  @ParameterizedTest
+  @CsvSource({"5, w1", "5, m3", "1, w1", "1, m3"})
+  void aNodeIsFencedAndReplacedInAZoneOfItsOwnAndInTheOnlyZone(int zones, String name) {
+    use(3, 2, 1, zones, false);
+    world.lose(stateful(name));
+    pass(40);
+    assertThat(world.fenced).containsExactly(name);
+    pass(240);
+    assertThat(world.machine("s1").hasJoined).isTrue();
+  }
+
+  @Test
+  void theOnlyNodeOfAZoneIsFencedAndReplacedWhileAnotherZoneIsAlsoDown() {
+    use(3, 3, 1, 6, false);
+    world.machine("w2").isCordonedByPerson = true;
+    world.lose(world.machine("w2"));
+    world.lose(stateful("w1"));
+    pass(40);
+    assertThat(world.fenced).containsExactly("w1");
+    pass(240);
+    assertThat(world.machine("w1").isRetired).isTrue();
+  }
+
+  @Test
+  void aZoneWithAMasterAndAWorkerIsReplacedMasterFirst() {
+    use(3, 3, 2, 3, false);
+    Stream.of("m1", "w1").map(world::machine).forEach(world::lose);
+    pass(600);
+    assertThat(
+            world.autopilot.logbook.entries().stream()
+                .flatMap(entry -> entry.changes().stream())
+                .map(change -> change.node()))
+        .containsExactly("m1", "w1");
+  }
+
   @Test
   void evictionsStopAtAThirdOfTheNodes() {
-    use(3, 3, 0, false, false);
+    use(3, 3, 0, 0, false);
     for (String worker : List.of("w1", "w2", "w3")) {
       world.lose(world.machine(worker));
       pass(40);
@@ -184,9 +222,7 @@ final class ScenarioTest {
   void theEvidenceSurvivesARebootAndTheDeletionOfTheNode() {
     world =
         new World(
-            1,
-            new World.Setup(3, 2, 1, Duration.ofMinutes(15), 1, 1, false, false),
-            Regression.NONE);
+            1, new World.Setup(3, 2, 1, Duration.ofMinutes(15), 1, 1, 0, false), Regression.NONE);
     world.lose(world.machine("m1"));
     pass(8 * 60);
     world.api.deleteNode(world.machine("m1"));
@@ -203,9 +239,7 @@ final class ScenarioTest {
   void aNodeGetsTimeToBootAfterAPowerFailure() {
     world =
         new World(
-            1,
-            new World.Setup(3, 2, 1, Duration.ofMinutes(15), 1, 1, false, false),
-            Regression.NONE);
+            1, new World.Setup(3, 2, 1, Duration.ofMinutes(15), 1, 1, 0, false), Regression.NONE);
     world.powerOff(world.machine("m1"));
     pass(14 * 60);
     world.machines.values().forEach(world::powerOff);
@@ -226,7 +260,7 @@ final class ScenarioTest {
 
   @Test
   void aReplacementDoesNotWaitForAnUnfinishedUpgrade() {
-    use(3, 4, 1, false, true);
+    use(3, 4, 1, 0, true);
     pass(200);
     assertThat(world.autopilot.logbook.progress()).isPresent();
     world.lose(world.machine("m1"));
@@ -238,7 +272,7 @@ final class ScenarioTest {
 
   @Test
   void aWorkerLeavesTheMastersTheirOwnLimit() {
-    use(3, 3, 3, false, false);
+    use(3, 3, 3, 0, false);
     for (String node : List.of("w1", "m1", "w2")) {
       world.lose(world.machine(node));
       pass(200);
@@ -339,7 +373,7 @@ final class ScenarioTest {
 
   @Test
   void aSpareThatIsLostBeforeItHasJoinedIsReplacedToo() {
-    use(3, 1, 2, false, false);
+    use(3, 1, 2, 0, false);
     world.lose(world.machine("m1"));
     while (world.autopilot.logbook.retired().isEmpty() && world.time.now() < 600_000) {
       pass(1);

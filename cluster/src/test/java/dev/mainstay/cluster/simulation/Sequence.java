@@ -40,7 +40,7 @@ final class Sequence {
             Duration.ofMinutes(random.nextInt(20) == 0 ? 7 : 1),
             1 + random.nextInt(3),
             random.nextInt(5) == 0 ? 0 : 1 + random.nextInt(5) / 4,
-            random.nextInt(3) == 0,
+            random.nextInt(3) == 0 ? 3 : 0,
             random.nextInt(3) == 0);
     world = new World(seed, setup, regression);
     world.note(setup.toString());

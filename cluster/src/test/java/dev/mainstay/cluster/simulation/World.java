@@ -39,9 +39,9 @@ final class World {
       Duration after,
       int perDay,
       int maxFenced,
-      boolean hasZones,
+      int zones,
       boolean hasMaintenance) {
-    static final Setup SMALL = new Setup(3, 2, 1, Duration.ofMinutes(2), 1, 1, false, false);
+    static final Setup SMALL = new Setup(3, 2, 1, Duration.ofMinutes(2), 1, 1, 0, false);
   }
 
   final Timeline time = new Timeline();
@@ -86,7 +86,7 @@ final class World {
                     Optional.of(new AutopilotSpec.Maintenance(WINDOW, true, true))
                         .filter(_ -> setup.hasMaintenance())));
     for (NodeSpec node : wired.machines()) {
-      String zone = setup.hasZones() ? "zone-" + machines.size() % 3 : "";
+      String zone = setup.zones() > 0 ? "zone-" + machines.size() % setup.zones() : "";
       machines.put(
           node.name().value(), new Machine(node.name().value(), node.address().value(), zone));
     }
@@ -192,7 +192,7 @@ final class World {
         machines.values().stream()
             .filter(other -> api.hasNode(other) && !other.isRetired && other.zone.equals(node.zone))
             .toList();
-    return setup.hasZones()
+    return setup.zones() > 0
         && zone.size() > 1
         && zone.stream()
             .allMatch(other ->

@@ -17,6 +17,7 @@ import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.file.ClusterFileText;
 import dev.mainstay.model.file.ClusterReader;
 import dev.mainstay.model.provider.NodeGroup;
+import dev.mainstay.model.provider.Placement;
 import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -147,8 +148,8 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
   }
 
   /**
-   * The same with its local files. Throws {@link Failure.Refused} if a pending edit has made one
-   * unavailable.
+   * The same with its local files, and with the placements of servers. Throws {@link
+   * Failure.Refused} if a pending edit has made one unavailable.
    */
   public ClusterSpec toPlan(List<Change> changes) {
     ClusterSpec local = Change.apply(OutdatedFile.missing(file, logbook.takenOver()), file);
@@ -167,7 +168,7 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
     if (!applied.delivery().upstream().versions().equals(file.delivery().upstream().versions())) {
       throw pendingEdit("the key `upstream.versions`");
     }
-    return withLogins(Change.apply(changes, applied));
+    return withLogins(Change.apply(changes, applied)).with(Placement.KEY, file.get(Placement.KEY));
   }
 
   private ClusterSpec withLogins(ClusterSpec spec) {

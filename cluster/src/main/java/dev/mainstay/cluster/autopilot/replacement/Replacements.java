@@ -320,7 +320,7 @@ public final class Replacements {
   private boolean isZoneDown(ClusterApi api, NodeSpec node) {
     Function<NodeSpec, Optional<String>> zone =
         one -> api.node(spec.kubernetesName(one)).map(found -> found.marks().labels().get(ZONE));
-    Optional<String> own = zone.apply(node);
+    Optional<String> own = zone.apply(node).filter(label -> !label.isEmpty());
     List<NodeSpec> members =
         own.isEmpty()
             ? List.of()

@@ -9,6 +9,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.provider.Placement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -92,9 +93,13 @@ public final class LabelChanges {
         former.isPresent() || facts.isLeaving(node)
             ? ofNewNode(node, facts.stage(node) == Stage.PROVISIONED)
             : known.map(KubeNode::marks).orElse(NodeMarks.NONE);
-    NodeMarks wanted = former.map(marks -> withCarried(spec, node, marks)).orElse(node.marks());
     NodeMarks old =
         before.flatMap(file -> file.node(node.name())).map(NodeSpec::marks).orElse(NodeMarks.NONE);
+    NodeMarks wanted =
+        former
+            .map(marks -> withCarried(spec, node, marks))
+            .orElse(node.marks())
+            .overriddenBy(ServerLabels.of(spec, node, former.orElse(has), old));
     List<String> changes = new ArrayList<>();
     add(changes, "label", name, pairs(wanted.labels(), has.labels(), old.labels()));
     add(
@@ -103,9 +108,13 @@ public final class LabelChanges {
         name,
         pairs(wanted.annotations(), has.annotations(), old.annotations()));
     add(changes, "taint", name, taints(node, wanted, has, old));
-    known
-        .filter(_ -> !facts.isLeaving(node))
-        .ifPresent(seen -> addCloudChanges(changes, spec, facts, node, seen));
+    Optional<KubeNode> staying = known.filter(_ -> !facts.isLeaving(node));
+    staying.ifPresent(seen -> addCloudChanges(changes, spec, facts, node, seen));
+    // The kubelet's configuration does not get this ID, because that would restart the kubelet.
+    Placement.of(spec, node)
+        .map(Placement::providerId)
+        .filter(id -> !id.isEmpty() && staying.map(KubeNode::providerId).orElse("").isEmpty())
+        .ifPresent(id -> add(changes, "provider-id", name, List.of(id)));
     return changes;
   }
 

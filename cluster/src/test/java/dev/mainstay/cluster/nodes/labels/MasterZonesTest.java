@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class MasterZonesTest {
   @ParameterizedTest
-  @CsvSource({"---,0", "abc,0", "a--,0", "aab,1", "aa-,1", "aabb,2", "aabbc,0", "aaabc,1"})
+  @CsvSource({"a,0", "---,0", "abc,0", "a--,0", "aab,1", "aa-,1", "aabb,2", "aabbc,0", "aaabc,1"})
   void warnsOfEachZoneWithAtLeastHalfOfTheMasters(String zones, int warnings) {
     ClusterSpec plain = Fixture.spec(zones.length(), 0);
     List<NodeSpec> masters = new ArrayList<>();
