@@ -31,6 +31,8 @@ nav:
           - docs/tasks/terraform.md
           - docs/tasks/providers.md
           - docs/tasks/prepare-proxmox.md
+          - docs/tasks/server-logins.md
+          - docs/tasks/zones.md
           - docs/tasks/cloud-provider.md
           - docs/tasks/ci.md
           - docs/tasks/large-clusters.md

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.etcd.BackupsFeature;
 import dev.mainstay.cluster.failover.FailoverFeature;
 import dev.mainstay.cluster.hosts.containerd.ContainerdFeature;
 import dev.mainstay.cluster.hosts.preparation.PreparationFeature;
+import dev.mainstay.cluster.logins.KeysFeature;
 import dev.mainstay.cluster.network.dns.DnsFeature;
 import dev.mainstay.cluster.network.firewall.FirewallFeature;
 import dev.mainstay.cluster.network.pods.PodNetworkFeature;
@@ -62,6 +63,7 @@ public final class Features {
           new OutcomesFeature(),
           new VerifyFeature(),
           new SparesFeature(),
+          new KeysFeature(),
           new ServersFeature(),
           new ServerRemovalFeature());
 

@@ -116,6 +116,8 @@ final class ScriptsTest {
           "lock/lock", // is a lock itself, held for the length of a run
           "lock/joined",
           "lock/members",
+          "logins/read-keys",
+          "logins/source",
           "nodes/master-healthy",
           "certificates/master-serves",
           "steps/members-healthy",

@@ -63,6 +63,11 @@ public record ClusterHome(Path directory) {
     return directory.resolve("servers.json");
   }
 
+  /** The address that this machine last logged in from, as a provider's server saw it. */
+  public Path loginSource() {
+    return directory.resolve("login-source");
+  }
+
   /** Backups of etcd, unless another folder is named; they are not remade when they are lost. */
   public Path etcdBackups() {
     return directory.resolve("etcd");

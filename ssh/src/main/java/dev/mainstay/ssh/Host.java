@@ -4,6 +4,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
 
 /** A host that Mainstay is logged in to. Any number of threads may run commands in parallel. */
 public interface Host {
@@ -16,6 +17,14 @@ public interface Host {
 
   /** The SHA-256 fingerprint of the key that the host proved to hold: {@code SHA256:...}. */
   String fingerprint();
+
+  /**
+   * The public keys that the host accepted for this login, as in authorized_keys. That is one key,
+   * unless sshd requires several. A certificate is not included.
+   */
+  default List<String> acceptedKeys() {
+    return List.of();
+  }
 
   /**
    * Runs {@code command} as root and waits for its end.

@@ -6,6 +6,7 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.diff.FindFileDiffs;
+import dev.mainstay.cluster.logins.KeysFeature;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
 import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -206,7 +207,8 @@ public final class Changes {
    */
   public String replacedDigest(ClusterSpec file) {
     String stored = facts.api().map(ClusterApi::description).orElse("");
-    return ClusterDescription.hasFile(stored, file.with(spec.kubernetes()))
+    return ClusterDescription.hasFile(
+            stored, KeysFeature.withStoredAdministrators(file, facts).with(spec.kubernetes()))
         ? ""
         : HostFile.sha256(stored);
   }

@@ -13,6 +13,8 @@ import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.failover.FailoverFeature;
 import dev.mainstay.cluster.hosts.EncryptionState;
+import dev.mainstay.cluster.logins.KeysFeature;
+import dev.mainstay.cluster.logins.ServerKeys;
 import dev.mainstay.cluster.network.pods.NetworkManifests;
 import dev.mainstay.cluster.nodes.join.Rebuild;
 import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
@@ -59,6 +61,7 @@ record ObserveCluster(
       NodeCertificates certificates,
       NodeRequests requests,
       Logbook logbook,
+      ServerKeys keys,
       List<Problem> warnings) {
     /** Adds {@code bundle}, and reads the local files that the cluster file refers to. */
     PlanInput input(Bundle bundle) {
@@ -71,6 +74,7 @@ record ObserveCluster(
               Map.of())
           .with(requests)
           .with(logbook)
+          .with(keys)
           .with(certificates)
           .with(PlanRenewal.ofDue(spec, certificates.byNode(), certificates.time()))
           .with(new ClusterDescription(cluster.file(), NetworkManifests.of(spec, bundle)));
@@ -102,8 +106,10 @@ record ObserveCluster(
     ClusterFacts reachable = relevant.without(lost);
     ChangeGuard.refuseUnusableHosts(wanted, reachable, options.replaced());
 
+    ServerKeys keys = KeysFeature.keysFor(hosts, wanted, reachable);
     ClusterSpec file =
-        wanted.with(UpgradePath.next(wanted, reachable, Bundle.versions(), options.replaced()));
+        keys.withAdministrators(KeysFeature.withStoredAdministrators(wanted, all))
+            .with(UpgradePath.next(wanted, reachable, Bundle.versions(), options.replaced()));
     FindRemovals.Found removals =
         new FindRemovals(observe, logins, logbook.retired())
             .find(file, reachable, options.replaced());
@@ -146,6 +152,7 @@ record ObserveCluster(
             isLastVersion ? osUpdated : Set.of(),
             rebuild),
         logbook,
+        keys,
         warnings);
   }
 

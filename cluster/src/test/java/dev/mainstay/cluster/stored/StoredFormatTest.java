@@ -29,11 +29,11 @@ final class StoredFormatTest {
 
   @Test
   void aConfigurationFromAReleaseWithoutVersionsIsReadAndStoredAgain() {
-    String released = STORED.replace(",\"format\":4", "");
+    String released = STORED.replace(",\"format\":5", "");
 
     assertThat(released).isNotEqualTo(STORED);
     for (String stored :
-        List.of(STORED, released, STORED.replace("\"format\":4", "\"format\":3"))) {
+        List.of(STORED, released, STORED.replace("\"format\":5", "\"format\":4"))) {
       assertThat(StoredFormat.problem(stored)).isEmpty();
       assertThat(DESCRIPTION.isStoredIn(stored, "id")).isEqualTo(stored.equals(STORED));
       assertThat(ClusterApi.recordedIn(stored)).isPresent();
@@ -49,7 +49,7 @@ final class StoredFormatTest {
   @Test
   void aNewerFormatIsRefused() {
     assertThatThrownBy(
-            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":4", "\"format\":5")))
+            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":5", "\"format\":6")))
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refused ->

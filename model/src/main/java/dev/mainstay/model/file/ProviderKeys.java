@@ -7,6 +7,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.MachineSpec;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.model.provider.ProviderAccess;
+import dev.mainstay.model.provider.SshPublicKey;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,10 @@ final class ProviderKeys {
         hetzner: {token: {env: HCLOUD_TOKEN}}
         machine: {type: [cpx22, cpx32], locations: [fsn1, nbg1, hel1], image: debian-12}
       """;
+
+  private static final Type SSH_KEYS = Type.listOf("list of SSH public keys", Type.STRING);
+  private static final String EXAMPLE_KEYS =
+      "[ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExample0]";
 
   static final int HIGHEST_NUMBER = 900_000;
 
@@ -64,15 +69,15 @@ final class ProviderKeys {
               .storedAs(groups -> groups.allow().stream().map(Cidr::toString).toList()),
           key(
                   "sshKeys",
-                  Type.listOf("list of SSH public keys", Type.STRING),
-                  "The keys that may log in to new servers, in addition to the key of the Mainstay"
-                      + " that creates them. List those of your team and of autopilot.")
-              .example(
-                  EXAMPLE
-                      + "  sshKeys: [ssh-ed25519"
-                      + " AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExample0]")
-              .onChange("Existing servers keep their keys.")
-              .storedAs(NodeGroups::sshKeys),
+                  SSH_KEYS,
+                  "The keys that may [log in to the servers](../tasks/server-logins.md) of groups,"
+                      + " besides those of `administrators`. List those of your team, of CI and of"
+                      + " autopilot.")
+              .example(EXAMPLE + "  sshKeys: " + EXAMPLE_KEYS)
+              .onChange(
+                  "Mainstay adds and removes the keys on all servers of groups. It never removes"
+                      + " the key that it has logged in with, or a key that it did not add.")
+              .storedAs(groups -> groups.keys().listed()),
           key(
                   "maxMonthly",
                   Type.integer(1, 100_000_000),
@@ -100,7 +105,20 @@ final class ProviderKeys {
               .defaultRule("Mainstay stores the highest numbers in the cluster.")
               .example(EXAMPLE + "  lastNumbers: {app: 100}")
               .onChange("A number that is lower than the stored one is ignored.")
-              .storedAs(NodeGroups::lastNumbers));
+              .storedAs(NodeGroups::lastNumbers),
+          key(
+                  "administrators",
+                  SSH_KEYS,
+                  "The keys that have created or applied the cluster while they were not in"
+                      + " `sshKeys`. All servers of groups accept them.")
+              .defaultRule("Mainstay stores these keys in the cluster.")
+              .example(EXAMPLE + "  administrators: " + EXAMPLE_KEYS)
+              .onChange("The keys are added to the stored ones. To remove one, use `revokedKeys`.")
+              .storedAs(groups -> texts(groups.keys().administrators())),
+          key("revokedKeys", SSH_KEYS, "The keys of former administrators.")
+              .example(EXAMPLE + "  revokedKeys: " + EXAMPLE_KEYS)
+              .onChange("Mainstay removes the keys from `administrators` and from the servers.")
+              .storedAs(groups -> texts(groups.keys().revoked())));
 
   static final Key<ClusterSpec> PROVIDER =
       key(
@@ -117,6 +135,10 @@ final class ProviderKeys {
 
   private static Optional<String> unlessEmpty(String text) {
     return Optional.of(text).filter(_ -> !text.isEmpty());
+  }
+
+  private static List<String> texts(List<SshPublicKey> keys) {
+    return keys.stream().map(SshPublicKey::toString).toList();
   }
 
   private static Map<String, Object> write(ProviderAccess access, ClusterSpec spec) {

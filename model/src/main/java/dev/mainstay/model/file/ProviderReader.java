@@ -6,9 +6,11 @@ import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.MachineSpec;
 import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
+import dev.mainstay.model.provider.LoginKeys;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.model.provider.ProviderAccess;
+import dev.mainstay.model.provider.SshPublicKey;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
 import java.util.HashMap;
@@ -61,7 +63,7 @@ record ProviderReader(YamlFile yaml, Fields fields, References references) {
             entries.text("id").orElse(""),
             machine,
             FirewallKeys.sources(entries),
-            sshKeys(entries),
+            loginKeys(entries),
             entries.number("maxMonthly"),
             entries.named(
                 "lastNumbers",
@@ -90,12 +92,32 @@ record ProviderReader(YamlFile yaml, Fields fields, References references) {
         : entries.texts(name);
   }
 
-  private static List<String> sshKeys(Section entries) {
-    List<String> keys = entries.texts("sshKeys");
+  private static LoginKeys loginKeys(Section entries) {
+    LoginKeys keys =
+        new LoginKeys(
+            sshKeys(entries, "sshKeys"),
+            withoutComments(sshKeys(entries, "administrators")),
+            withoutComments(sshKeys(entries, "revokedKeys")));
+    if (keys.listedKeys().stream().anyMatch(keys.revoked()::contains)) {
+      entries.error(
+          ClusterFileError.INVALID_VALUE,
+          "revokedKeys",
+          "has a key that is also in `sshKeys`",
+          "Remove the key from one of the two lists.");
+    }
+    return keys;
+  }
+
+  private static List<SshPublicKey> withoutComments(List<String> keys) {
+    return keys.stream().flatMap(key -> SshPublicKey.parse(key).stream()).toList();
+  }
+
+  private static List<String> sshKeys(Section entries, String name) {
+    List<String> keys = entries.texts(name);
     if (!keys.stream().allMatch(key -> key.matches("[a-z][\\w@.-]+ [A-Za-z0-9+/=]{40,}( .*)?"))) {
       entries.error(
           ClusterFileError.INVALID_VALUE,
-          "sshKeys",
+          name,
           "has an entry that is not an SSH public key",
           "Use the content of a file such as ~/.ssh/id_ed25519.pub.");
     }

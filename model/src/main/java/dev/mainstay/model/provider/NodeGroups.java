@@ -22,14 +22,13 @@ import java.util.stream.Stream;
  * to no local file, so that a pending edit does not block autopilot.
  *
  * @param id marks everything that belongs to the cluster at its provider; empty until it is known
- * @param sshKeys the public keys that may log in to new servers, in addition to Mainstay's own
  * @param lastNumbers the highest node number of each group, including the groups that were removed
  */
 public record NodeGroups(
     String id,
     MachineSpec machine,
     List<Cidr> allow,
-    List<String> sshKeys,
+    LoginKeys keys,
     Optional<Integer> maxMonthly,
     Map<String, Integer> lastNumbers,
     List<NodeGroup> groups) {
@@ -37,11 +36,16 @@ public record NodeGroups(
       Setting.of(
           "node groups",
           new NodeGroups(
-              "", MachineSpec.NONE, List.of(), List.of(), Optional.empty(), Map.of(), List.of()));
+              "",
+              MachineSpec.NONE,
+              List.of(),
+              LoginKeys.NONE,
+              Optional.empty(),
+              Map.of(),
+              List.of()));
 
   public NodeGroups {
     allow = List.copyOf(allow);
-    sshKeys = List.copyOf(sshKeys);
     lastNumbers = Collections.unmodifiableMap(new TreeMap<>(lastNumbers));
     groups = List.copyOf(groups);
   }
@@ -99,19 +103,36 @@ public record NodeGroups(
   }
 
   public NodeGroups with(String otherId, List<NodeGroup> otherGroups) {
-    return new NodeGroups(otherId, machine, allow, sshKeys, maxMonthly, lastNumbers, otherGroups);
+    return new NodeGroups(otherId, machine, allow, keys, maxMonthly, lastNumbers, otherGroups);
   }
 
   /** The same, after the groups have also used these numbers. */
   public NodeGroups after(Map<String, Integer> numbers) {
     Map<String, Integer> highest = new HashMap<>(lastNumbers);
     numbers.forEach((group, number) -> highest.merge(group, number, Math::max));
-    return new NodeGroups(id, machine, allow, sshKeys, maxMonthly, highest, groups);
+    return new NodeGroups(id, machine, allow, keys, maxMonthly, highest, groups);
   }
 
   /** The same, with the history that only the stored configuration has. */
   public NodeGroups inheriting(NodeGroups stored) {
-    return after(stored.lastNumbers);
+    return after(stored.lastNumbers).withAdministrators(stored.keys.administrators());
+  }
+
+  /** The lines for authorized_keys of a new server, besides the key that orders it. */
+  public List<String> sshKeys() {
+    return List.copyOf(keys.lines().values());
+  }
+
+  private NodeGroups withAdministrators(List<SshPublicKey> more) {
+    return new NodeGroups(
+        id, machine, allow, keys.withAdministrators(more), maxMonthly, lastNumbers, groups);
+  }
+
+  /** {@code spec} with more administrators, if it has a provider. */
+  public static ClusterSpec withAdministrators(ClusterSpec spec, List<SshPublicKey> more) {
+    return spec.get(ProviderAccess.KEY).isEmpty()
+        ? spec
+        : spec.with(KEY, spec.get(KEY).withAdministrators(more));
   }
 
   /** The groups of {@code spec}, after its nodes have joined. */

@@ -76,9 +76,14 @@ final class ProviderReaderTest {
           PROVIDER, masters: 1, workers: {m9: 10.0.0.1} | needs the name m9
           provider: {command: p}, masters: 1 | needs a machine
           provider: {command: p, alow: [], machine: {type: t, locations: a, image: i}}, masters: 1 | command and alow
+          provider: {command: p, revokedKeys: [bob], machine: {type: t, locations: a, image: i}}, masters: 1 | not an SSH public key
+          provider: {command: p, sshKeys: [KEY bob], revokedKeys: [KEY], machine: {type: t, locations: a, image: i}}, masters: 1 | also in `sshKeys`
           """)
   void explains(String keys, String text) {
-    assertThat(decode(keys).problems()).singleElement().asString().contains(text);
+    assertThat(decode(keys.replace("KEY", "ssh-ed25519 " + "A".repeat(68))).problems())
+        .singleElement()
+        .asString()
+        .contains(text);
   }
 
   @Test

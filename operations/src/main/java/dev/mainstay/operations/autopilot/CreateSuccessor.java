@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
+import dev.mainstay.cluster.logins.ReadKeys;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.servers.FirstBoot;
@@ -54,8 +55,9 @@ record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead)
       throw servers.shortage().get();
     }
     ServerPlan.Creation creation = servers.creations().getFirst();
+    ClusterSpec ordering = new ReadKeys(plans.hosts()).forNewServers(applied, applied);
     ServerSteps steps =
-        new ServerSteps(new OwnServers(provided.provider(), applied, inventory.id()), prices);
+        new ServerSteps(new OwnServers(provided.provider(), ordering, inventory.id()), prices);
     Plan<Action> plan =
         new Plan<>(
             List.of(

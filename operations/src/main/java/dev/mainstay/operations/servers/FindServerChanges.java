@@ -69,7 +69,12 @@ record FindServerChanges(
       throw failure;
     }
     RemovalGate gate = new RemovalGate(consent, false, false);
-    ServerChanges changes = new ServerChanges(this, inventory, steps, wanted, gate, shared);
+    if (!wanted.orders().isEmpty()) {
+      steps = provided.withEarlierAdministrators(steps, inventory.current(request.file()));
+    }
+    List<Problem> lockouts = provided.lockouts(inventory);
+    ServerChanges changes =
+        new ServerChanges(this, inventory, steps, wanted, gate, shared, lockouts);
     if (inventory.state() != State.RUNNING) {
       changes
           .plan()
@@ -81,7 +86,13 @@ record FindServerChanges(
     }
     ServerChanges waiting =
         new ServerChanges(
-            this, inventory, steps, wanted, new RemovalGate(consent, false, true), shared);
+            this,
+            inventory,
+            steps,
+            wanted,
+            new RemovalGate(consent, false, true),
+            shared,
+            lockouts);
     return lacksSuccessors(changes.plan(), waiting) ? waiting : changes;
   }
 
@@ -197,6 +208,7 @@ record FindServerChanges(
         steps,
         ServerPlan.keeping(inventory.members()),
         new RemovalGate(consent, true, false),
-        mayBeLockedOut ? steps.servers().prepare(true) : List.of());
+        mayBeLockedOut ? steps.servers().prepare(true) : List.of(),
+        provided.lockouts(inventory));
   }
 }

@@ -1,5 +1,7 @@
 package dev.mainstay.operations.servers;
 
+import dev.mainstay.cluster.logins.LoginSource;
+import dev.mainstay.cluster.logins.ReadKeys;
 import dev.mainstay.cluster.nodes.remove.KnownLogins;
 import dev.mainstay.cluster.providers.Provider;
 import dev.mainstay.cluster.remote.Queries;
@@ -20,6 +22,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
 import dev.mainstay.model.Setting;
 import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.provider.NodeGroups;
@@ -190,6 +193,23 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
             .toList();
     try (Hosts hosts = cluster.connect()) {
       return query.run(new ServerData(provider, spec, new Queries(hosts), masters));
+    }
+  }
+
+  /** {@code steps} whose new servers also accept the administrators of those in {@code current}. */
+  ServerSteps withEarlierAdministrators(ServerSteps steps, ClusterSpec current)
+      throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      ClusterSpec ordering = new ReadKeys(hosts).forNewServers(steps.servers().file(), current);
+      return new ServerSteps(
+          new OwnServers(provider, ordering, steps.servers().clusterId()), steps.prices());
+    }
+  }
+
+  /** See {@link LoginSource#warnings}. */
+  List<Problem> lockouts(Inventory inventory) throws InterruptedException {
+    try (Hosts hosts = cluster.connect()) {
+      return new LoginSource(hosts, cluster.home()).warnings(inventory.current(file()));
     }
   }
 

@@ -12,6 +12,7 @@ import dev.mainstay.cluster.servers.Departure;
 import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.cluster.servers.Inventory.State;
 import dev.mainstay.cluster.servers.Member;
+import dev.mainstay.cluster.servers.PlannedZones;
 import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.cluster.servers.ServerHealth;
 import dev.mainstay.cluster.servers.ServerPlan;
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
  *
  * @param wanted what the cluster file asks for, before the {@code gate} has decided
  * @param shared the changes of the provider's network and firewall
+ * @param lockouts the warning if that firewall excludes this machine
  */
 record ServerChanges(
     FindServerChanges finder,
@@ -49,7 +51,8 @@ record ServerChanges(
     ServerSteps steps,
     ServerPlan wanted,
     RemovalGate gate,
-    List<String> shared) {
+    List<String> shared,
+    List<Problem> lockouts) {
   private ServerRequest request() {
     return finder.request();
   }
@@ -169,9 +172,10 @@ record ServerChanges(
   private List<Problem> warnings() {
     ServerHealth health = new ServerHealth(file(), inventory);
     if (!inventory.doubt().isEmpty()) {
-      return health.problems(steps.prices());
+      return Stream.concat(lockouts.stream(), health.problems(steps.prices()).stream()).toList();
     }
-    List<Problem> warnings = new ArrayList<>();
+    List<Problem> warnings = new ArrayList<>(lockouts);
+    warnings.addAll(PlannedZones.warnings(file(), inventory, confirmed()));
     for (Departure one : wanted.departures()) {
       one.server()
           .filter(health.strays()::contains)

@@ -21,8 +21,10 @@ final class Connections {
   private final List<ClientSession> retired = new CopyOnWriteArrayList<>();
   private volatile @Nullable Opened latest;
 
-  /** An authenticated connection and the fingerprint of the host's key. */
-  record Opened(ClientSession session, String fingerprint) {}
+  /**
+   * An authenticated connection, the fingerprint of the host's key, and the keys that logged in.
+   */
+  record Opened(ClientSession session, String fingerprint, List<String> acceptedKeys) {}
 
   /** Logs in, or throws a Failure that explains why it cannot. */
   interface Opener {
@@ -76,6 +78,11 @@ final class Connections {
   /** The host's fingerprint; empty where nobody has logged in yet. */
   Optional<String> fingerprint() {
     return Optional.ofNullable(latest).map(Opened::fingerprint);
+  }
+
+  /** The keys of the latest login. */
+  List<String> acceptedKeys() {
+    return Optional.ofNullable(latest).map(Opened::acceptedKeys).orElse(List.of());
   }
 
   /** The account of the latest login. */

@@ -78,7 +78,7 @@ record Dialer(SshClient client, HostKeys hostKeys, PrivateKeys privateKeys, Jump
       if (login.vouched != null) {
         hostKeys.pin(login.node, login.vouched);
       }
-      return new Connections.Opened(session, login.fingerprint);
+      return new Connections.Opened(session, login.fingerprint, List.copyOf(login.acceptedKeys));
     } catch (IOException | IllegalStateException failed) {
       // MINA throws the second one for a session that was closed meanwhile
       IOException broken = failed instanceof IOException io ? io : new IOException(failed);

@@ -6,6 +6,7 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.config.Destination;
 import java.security.PublicKey;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.AttributeRepository;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ final class Login {
   volatile UserKnownHosts.Entries trusted = UserKnownHosts.Entries.NONE;
 
   volatile List<PrivateKeys.Key> keys = List.of();
+
+  final List<String> acceptedKeys = new CopyOnWriteArrayList<>();
 
   /** A key that the user's known_hosts vouches for, to be pinned after the login. */
   volatile @Nullable PublicKey vouched;

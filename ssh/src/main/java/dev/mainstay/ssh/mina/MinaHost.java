@@ -18,6 +18,7 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -77,6 +78,11 @@ final class MinaHost implements Host {
     return connections
         .fingerprint()
         .orElseThrow(() -> new IllegalStateException(label() + " was never logged in to"));
+  }
+
+  @Override
+  public List<String> acceptedKeys() {
+    return connections.acceptedKeys();
   }
 
   /** A connection to it, which is made now where there is none. */

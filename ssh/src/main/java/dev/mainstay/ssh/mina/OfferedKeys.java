@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +18,12 @@ import org.apache.sshd.client.auth.pubkey.UserAuthPublicKey;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.NamedFactory;
 import org.apache.sshd.common.config.keys.KeyUtils;
+import org.apache.sshd.common.config.keys.OpenSshCertificate;
 import org.apache.sshd.common.session.SessionContext;
 import org.apache.sshd.common.signature.Signature;
 import org.apache.sshd.common.signature.SignatureFactoriesManager;
+import org.apache.sshd.common.util.buffer.Buffer;
+import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +54,23 @@ final class OfferedKeys extends UserAuthPublicKey {
         .flatMap(group -> group.get().stream())
         .filter(identity -> isNew(identity.getKeyIdentity().getPublic()))
         .iterator();
+  }
+
+  /** The server sends this request only for a key that it accepts. */
+  @Override
+  protected boolean processAuthDataRequest(ClientSession session, String service, Buffer buffer)
+      throws Exception {
+    boolean isSigned = super.processAuthDataRequest(session, service, buffer);
+    PublicKey key = current.getKeyIdentity().getPublic();
+    if (isSigned && !(key instanceof OpenSshCertificate)) {
+      Buffer encoded = new ByteArrayBuffer();
+      encoded.putRawPublicKey(key);
+      login.acceptedKeys.add(
+          KeyUtils.getKeyType(key)
+              + " "
+              + Base64.getEncoder().encodeToString(encoded.getCompactData()));
+    }
+    return isSigned;
   }
 
   private boolean isNew(PublicKey key) {

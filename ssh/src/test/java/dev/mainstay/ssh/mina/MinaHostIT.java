@@ -192,7 +192,7 @@ final class MinaHostIT extends SshFixture {
       session.addPublicKeyIdentity(user);
       session.auth().verify(Duration.ofSeconds(20));
       session.close(true).await(Duration.ofSeconds(20));
-      return new Connections.Opened(session, "");
+      return new Connections.Opened(session, "", List.of());
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);
     }

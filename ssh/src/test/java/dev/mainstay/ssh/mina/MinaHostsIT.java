@@ -35,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.sshd.certificate.OpenSshCertificateBuilder;
+import org.apache.sshd.common.config.keys.FilePasswordProvider;
 import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
@@ -508,7 +509,7 @@ final class MinaHostsIT extends SshFixture {
     TestServer server = server();
     server.accept(authority.getPublic());
     MinaHosts hosts = hosts(HostKeyPolicy.ACCEPT_NEW, Optional.empty(), Optional.of(agent(key)));
-    hosts.login(keyless(server));
+    assertThat(hosts.login(keyless(server)).acceptedKeys()).isEmpty();
     assertThat(server.logins).hasValue(1);
   }
 
@@ -560,8 +561,12 @@ final class MinaHostsIT extends SshFixture {
     SshSpec other =
         new SshSpec(
             "root", Optional.of(strange), server.port(), Optional.empty(), Optional.empty());
-    hosts(HostKeyPolicy.ACCEPT_NEW, Optional.empty(), Optional.of(agent(userKey)))
-        .login(node(other));
+    MinaHosts hosts =
+        hosts(HostKeyPolicy.ACCEPT_NEW, Optional.empty(), Optional.of(agent(userKey)));
+    assertThat(hosts.login(node(other)).acceptedKeys())
+        .containsExactly(
+            PublicKeyEntry.toString(
+                PrivateKeys.read(userKey, FilePasswordProvider.EMPTY).publicKey().orElseThrow()));
     assertThat(server.logins).hasValue(1);
     // the first one was to learn the host's key
     assertThat(server.connections).hasValue(2);
