@@ -105,17 +105,19 @@ public final class ApplyOperation implements Operation {
   }
 
   Optional<ProvidedApply> withProvider() {
-    return ProvidedCluster.of(cluster)
-        .map(provided ->
-            new ProvidedApply(
+    return ProvidedCluster.of(cluster).map(this::with);
+  }
+
+  ProvidedApply with(ProvidedCluster provided) {
+    return new ProvidedApply(
                 provided,
                 new Nodes(command),
                 new ServerRequest(
                     provided.file(), request.options(), request.removable(), request.only()),
-                command));
-  }
+                command);
+ }
 
-  private record Nodes(String name) implements NodeApply {
+ private record Nodes(String name) implements NodeApply {
     @Override
     public Preview plan(ManagedCluster cluster, ApplyChanges.Request request, boolean withDiff)
         throws InterruptedException {

@@ -1,0 +1,60 @@
+package dev.mainstay.operations.simulation;
+
+import java.util.Map;
+
+/**
+ * A cluster file. Its masters are the group {@code m}, and it has one group of workers.
+ *
+ * @param type that of the workers
+ * @param more further lines, which may continue the key {@code provider}
+ */
+record ClusterText(
+    int masters, String masterImage, String group, int workers, String type, String more) {
+  static ClusterText of(int masters, int workers) {
+    return new ClusterText(masters, "old", "w", workers, "small", "  id: ours");
+  }
+
+  ClusterText withMasters(int count, String image) {
+    return new ClusterText(count, image, group, workers, type, more);
+  }
+
+  ClusterText withWorkers(String name, int count) {
+    return new ClusterText(masters, masterImage, name, count, type, more);
+  }
+
+  ClusterText withType(String other) {
+    return new ClusterText(masters, masterImage, group, workers, other, more);
+  }
+
+  ClusterText with(String lines) {
+    return new ClusterText(masters, masterImage, group, workers, type, lines);
+  }
+
+  Map<String, Integer> counts() {
+    return Map.of("m", masters, group, workers);
+  }
+
+  boolean isOutdated(World.Machine machine) {
+    return machine.isMaster() ? !machine.image.equals(masterImage) : !machine.type.equals(type);
+  }
+
+  String text() {
+    return """
+    name: demo
+    kubernetes: 1.36.3
+    network: {plugin: none}
+    kubeProxy: none
+    failover: {fast: false}
+    kubelet: {serverTLSBootstrap: false}
+    dns: {managed: false}
+    masters: {m: {count: %d, pool: control}}
+    workers: {%s: {count: %d}}
+    pools: {control: {machine: {type: small, image: %s}}}
+    provider:
+      command: provider
+      machine: {type: %s, locations: [a, b, c], image: old}
+    %s
+    """
+        .formatted(masters, group, workers, masterImage, type, more);
+  }
+}

@@ -1,0 +1,211 @@
+package dev.mainstay.operations.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.nodes.gate.Consent.Level;
+import dev.mainstay.operations.simulation.Checkout.Ending;
+import dev.mainstay.operations.simulation.World.Fault;
+import dev.mainstay.operations.simulation.World.Machine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Mutable: a random history of one cluster. In the end, the faults stop and the file is reached. */
+final class Sequence {
+  private static final int EDITS = 4;
+  private static final Pattern ADVICE = Pattern.compile("--(remove|replace) (\\w+)");
+
+  private final Random random;
+  private final Installation cluster;
+  private final World world;
+  private final List<ClusterText> files = new ArrayList<>();
+  private final List<Checkout> checkouts = new ArrayList<>();
+
+  /** What has happened, for the message of a failure. */
+  final List<String> story = new ArrayList<>();
+
+  Sequence(long seed, Path directory) throws IOException, InterruptedException {
+    random = new Random(new SplittableRandom(seed).nextLong());
+    cluster = Installation.of(directory, ClusterText.of(any(1, 1, 3), 2));
+    world = cluster.world();
+    files.add(cluster.file());
+    checkouts.add(cluster.checkout());
+    world.deploy("web", 2, _ -> true);
+  }
+
+  void run() throws IOException, InterruptedException {
+    for (int edit = 0; edit < EDITS; edit++) {
+      disturb();
+      Ending ending = attempt(command());
+      if (random.nextInt(3) > 0) {
+        followAdvice(ending, files.getLast(), any(Level.NONE, Level.YES));
+      }
+    }
+    converge();
+  }
+
+  @SafeVarargs
+  private <T> T any(T... choices) {
+    return choices[random.nextInt(choices.length)];
+  }
+
+  private <T> T anyOf(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  private void disturb() {
+    cluster.backUp();
+    List<String> workers =
+        world.nodes.keySet().stream().filter(node -> world.isReady(node) && !node.startsWith("m")).toList();
+    if (workers.isEmpty()) {
+      return;
+    }
+    String node = anyOf(workers);
+    String name = "app" + story.size();
+    String event = any("volume", "volume", "disk", "pinned", "pinned", "broken", "budget", "off", "lost", "calm");
+    story.add(event + " " + node);
+    switch (event) {
+      case "volume" -> world.addVolume(name, node);
+      case "disk" -> world.machine(node).data.add("the added disk " + name);
+      case "pinned" -> world.deploy(name, 1, machine -> machine.node.equals(node));
+      case "broken" -> world.deploy(name, 1, _ -> false);
+      case "budget" -> world.deploy(name, 2, _ -> true).hasStrictBudget = true;
+      case "off" -> world.machine(node).isRunning = false;
+      case "lost" -> world.machines.remove(canLoseMaster() ? anyOf(world.readyNodes("m")) : node);
+      default -> calmDown();
+    }
+    world.schedule();
+  }
+
+  private boolean canLoseMaster() {
+    return world.members.size() >= 3
+        && world.members.keySet().stream().allMatch(node -> world.isReady(node) && !world.machine(node).isMarked())
+        && world.machines.values().stream().filter(Machine::isMaster).count() == world.members.size()
+        && files.getLast().masters() == world.members.size();
+  }
+
+  private void calmDown() {
+    world.workloads.removeIf(workload -> workload.volume.isEmpty() && !workload.name.equals("web"));
+    world.machines.values().forEach(machine -> machine.isRunning = true);
+  }
+
+  private Command command() {
+    ClusterText file = files.getLast();
+    ClusterText edited =
+        switch (random.nextInt(9)) {
+          case 0, 1 -> file.withType(file.type().equals("small") ? "large" : "small");
+          case 2, 3 -> file.withWorkers(file.group(), file.workers() > 1 ? file.workers() - 1 : 3);
+          case 4 -> file.withWorkers(file.group().equals("w") ? "app" : "w", 2);
+          case 5 -> file.withMasters(4 - file.masters(), file.masterImage());
+          case 6 -> file.withMasters(file.masters(), file.masterImage().equals("old") ? "new" : "old");
+          // A checkout that nobody has updated.
+          case 7 -> anyOf(files);
+          default -> file;
+        };
+    files.add(edited);
+    Command command = Command.of(edited, any(Level.NONE, Level.YES, Level.YES, Level.REVIEWED, Level.REVIEWED));
+    List<String> workers = world.readyNodes(edited.group());
+    return edited.equals(file) && !workers.isEmpty() ? command.replacing(anyOf(workers)) : command;
+  }
+
+  /** Runs the command under a fault. After a kill, the user usually repeats it. */
+  private Ending attempt(Command command) throws IOException, InterruptedException {
+    if (checkouts.size() < 3 && random.nextInt(3) == 0) {
+      checkouts.add(cluster.newCheckout());
+    }
+    world.fault = random.nextInt(3) == 0 ? any(Fault.values()) : Fault.NONE;
+    if (world.machines.values().stream().anyMatch(machine -> !machine.isRunning) && random.nextBoolean()) {
+      world.fault = Fault.INCOMPLETE_LISTING;
+    }
+    world.quota = world.machines.size() + random.nextInt(2);
+    if (random.nextInt(3) > 0) {
+      killAtRandom();
+    }
+    Ending ending = run(command);
+    if (ending.wasKilled() && random.nextInt(4) > 0) {
+      boolean hasStarted = ending.text().contains("servers/") && command.level() == Level.YES;
+      ending = run(command);
+      assertThat(hasStarted && ending.code().equals("removal-not-confirmed"))
+          .as("resuming: the same command is now refused%n%s", ending.text())
+          .isFalse();
+    }
+    return ending;
+  }
+
+  /** Most requests only read, so half of the kills follow a request that removes something. */
+  private void killAtRandom() {
+    boolean isAimed = random.nextBoolean();
+    AtomicInteger left = new AtomicInteger(random.nextInt(isAimed ? 4 : 250));
+    AtomicReference<String> previous = new AtomicReference<>("");
+    world.killsAt =
+        request ->
+            (!isAimed || previous.getAndSet(request).matches("nodes/(drain/drain|remove/.*)|steps/(delete|apply).*|delete"))
+                && left.getAndDecrement() == 0;
+  }
+
+  private Ending run(Command command) throws InterruptedException {
+    Checkout checkout = anyOf(checkouts);
+    String master = world.readyNodes("m").getFirst();
+    boolean isDamaged = world.fault == Fault.SOLD_OUT || world.fault == Fault.QUOTA;
+    if (isDamaged) {
+      cluster.damage(master);
+    }
+    story.add("%s in checkout %d with %s".formatted(command, checkouts.indexOf(checkout), world.fault));
+    Ending ending = checkout.run(command);
+    story.add("  -> %d %s %s".formatted(ending.exit(), ending.code(), world.machines.keySet()));
+    assertThat(ending.wasKilled() || isExplained(ending, command))
+        .as("ending: a failure without a cause%n%s", ending.text())
+        .isTrue();
+    if (isDamaged && ending.code().equals("server-sold-out") && !ending.wasKilled() && world.isReady(master)) {
+      assertThat(cluster.isRepaired(master)).as("doubt: a repair did not run").isTrue();
+    }
+    return ending;
+  }
+
+  private boolean isExplained(Ending ending, Command command) {
+    boolean isAnyDown = !world.nodes.keySet().stream().allMatch(world::isRunning);
+    return switch (ending.code()) {
+      case "" -> ending.exit() == 0 || isAnyDown;
+      case "removal-not-confirmed" -> command.level() != Level.REVIEWED;
+      case "server-in-use" -> isAnyDown || world.machines.values().stream().anyMatch(one -> !one.data.isEmpty());
+      case "evicted-pods-not-ready" -> isAnyDown || world.workloads.stream().anyMatch(one -> one.volume.isEmpty() && !one.name.equals("web"));
+      case "drain-incomplete" -> world.workloads.stream().anyMatch(one -> one.hasStrictBudget);
+      case "servers-unknown" -> world.fault == Fault.DOWN || world.fault == Fault.INCOMPLETE_LISTING;
+      case "server-sold-out" -> world.fault == Fault.SOLD_OUT;
+      case "provider-refused" -> world.fault == Fault.QUOTA;
+      default -> false;
+    };
+  }
+
+  private Ending followAdvice(Ending ending, ClusterText file, Level level)
+      throws IOException, InterruptedException {
+    String advice = ending.text().lines().reduce("", (_, last) -> last);
+    List<MatchResult> options = ADVICE.matcher(advice).results().toList();
+    if (ending.exit() != 6 || options.isEmpty()) {
+      return ending;
+    }
+    String[] nodes = options.stream().map(option -> option.group(2)).toArray(String[]::new);
+    Command command = Command.of(file, level);
+    command = options.getFirst().group(1).equals("remove") ? command.removing(nodes) : command.replacing(nodes);
+    return level == Level.REVIEWED ? run(command) : attempt(command);
+  }
+
+  private void converge() throws IOException, InterruptedException {
+    calmDown();
+    world.schedule();
+    world.fault = Fault.NONE;
+    Command command = Command.of(files.getLast(), Level.REVIEWED);
+    Ending ending = followAdvice(run(command), command.file(), Level.REVIEWED);
+    assertThat(ending.exit()).as("the file is not reached%n%s", ending.text()).isZero();
+    assertThat(world.machines.keySet()).isEqualTo(world.nodes.keySet());
+    assertThat(world.members.keySet()).containsExactlyElementsOf(world.readyNodes("m"));
+    assertThat(cluster.newCheckout().apply(command).plan(false).proposal().plan().steps()).isEmpty();
+  }
+}

@@ -1,0 +1,205 @@
+package dev.mainstay.operations.simulation;
+
+import static dev.mainstay.cluster.nodes.gate.Consent.Level.NONE;
+import static dev.mainstay.cluster.nodes.gate.Consent.Level.REVIEWED;
+import static dev.mainstay.cluster.nodes.gate.Consent.Level.YES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.operations.simulation.Checkout.Ending;
+import dev.mainstay.operations.simulation.World.Fault;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Single incidents. The {@link Rules} also judge each command. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class ServerFaultsTest {
+  private static final ClusterText FILE = ClusterText.of(1, 2);
+  private static final ClusterText LARGE = FILE.withType("large");
+
+  private final Installation cluster;
+  private final World world;
+
+  ServerFaultsTest(@TempDir Path directory) throws Exception {
+    cluster = Installation.of(directory, FILE);
+    world = cluster.world();
+  }
+
+  private String ends(Command command, int exit, String code) throws InterruptedException {
+    return ends(cluster.checkout(), command, exit, code);
+  }
+
+  private static String ends(Checkout checkout, Command command, int exit, String code)
+      throws InterruptedException {
+    Ending ending = checkout.run(command);
+    assertThat(ending.exit() + " " + ending.code()).as(ending.text()).isEqualTo(exit + " " + code);
+    return ending.text();
+  }
+
+  private void has(String... servers) {
+    assertThat(world.machines.keySet()).containsExactlyInAnyOrder(servers);
+  }
+
+  @Test
+  void aReplacementStopsAtTheFirstNodeWhosePodsRunNowhereElse() throws Exception {
+    World.Workload web = world.deploy("web", 1, machine -> machine.node.equals("w1"));
+    world.deploy("broken", 1, _ -> false);
+    assertThat(ends(Command.of(LARGE, YES), 1, "evicted-pods-not-ready"))
+        .contains("app/ReplicaSet/web: web-0 is not ready: Unschedulable (no node matches)")
+        .doesNotContain("broken");
+    has("m1", "w1", "w2", "w3");
+    assertThat(web.pods).containsExactly("w1");
+    web.fits = _ -> true;
+    ends(Command.of(LARGE, YES), 0, "");
+    has("m1", "w3", "w4");
+  }
+
+  @Test
+  void evictedPodsAreStillExpectedAfterAKill() throws Exception {
+    World.Workload web = world.deploy("web", 1, machine -> machine.node.equals("w1"));
+    world.killsAt = _ -> web.pods.isEmpty();
+    assertThat(cluster.checkout().run(Command.of(LARGE, YES)).wasKilled()).isTrue();
+    ends(cluster.newCheckout(), Command.of(LARGE, YES), 1, "evicted-pods-not-ready");
+    assertThat(web.pods).containsExactly("w1");
+    // The user reverts the edit, and the successor leaves again.
+    ends(Command.of(FILE, YES), 0, "");
+    has("m1", "w1", "w2");
+  }
+
+  @Test
+  void aReplacementNeedsATerminalOrYes() throws Exception {
+    assertThat(ends(Command.of(LARGE, NONE), 6, "removal-not-confirmed")).contains("apply --yes", "the server w1.", "the server w2.");
+    has("m1", "w1", "w2");
+  }
+
+  @Test
+  void theBackupsOfAMasterMoveThroughItsSuccessors() throws Exception {
+    Collection<String> backups = List.copyOf(world.machine("m1").backups.values());
+    assertThat(ends(Command.of(FILE.withMasters(1, "new"), YES), 0, "")).contains("etcd backups");
+    ends(Command.of(FILE, YES), 0, "");
+    assertThat(world.machine("m3").backups.values()).isNotEmpty().containsExactlyElementsOf(backups);
+  }
+
+  @Test
+  void aSmallerCountTakesTheEmptyNodeAndNamesTheVolumeOfTheOther() throws Exception {
+    world.addVolume("db", "w2");
+    assertThat(ends(Command.of(FILE.withWorkers("w", 1), YES), 6, "removal-not-confirmed"))
+        .contains("apply --remove w1 --yes", "restore their group and its count");
+    ends(Command.of(FILE.withWorkers("w", 1), YES).removing("w1"), 0, "");
+    assertThat(ends(Command.of(FILE.withWorkers("w", 0), YES), 6, "removal-not-confirmed"))
+        .contains("including the local volume app/db", "Move the data first");
+    ends(Command.of(FILE.withWorkers("w", 0), YES).removing("w2"), 0, "");
+    has("m1");
+  }
+
+  @Test
+  void aRenamedGroupStaysUntilItsSuccessorsHaveJoined() throws Exception {
+    world.deploy("web", 2, _ -> true);
+    Command rename = Command.of(FILE.withWorkers("app", 2), YES).removing("w1", "w2");
+    for (Fault fault : List.of(Fault.DOWN, Fault.SOLD_OUT)) {
+      world.fault = fault;
+      cluster.damage("m1");
+      ends(rename, 1, fault == Fault.DOWN ? "servers-unknown" : "server-sold-out");
+      assertThat(world.readyNodes("w")).containsExactly("w1", "w2");
+      assertThat(cluster.isRepaired("m1")).isTrue();
+    }
+    world.fault = Fault.NONE;
+    ends(rename, 0, "");
+    has("m1", "app1", "app2");
+  }
+
+  @Test
+  void aReplacementThatABudgetHasStoppedResumesUnderTheSameRules() throws Exception {
+    World.Workload web = world.deploy("web", 2, _ -> true);
+    web.hasStrictBudget = true;
+    ends(Command.of(LARGE, YES), 1, "drain-incomplete");
+    web.hasStrictBudget = false;
+    ends(Command.of(LARGE, NONE), 6, "removal-not-confirmed");
+    world.addVolume("db", "w1");
+    world.addVolume("queue", "w2");
+    assertThat(ends(Command.of(LARGE, YES), 6, "server-in-use")).contains("app/db", "app/queue");
+    has("m1", "w1", "w2", "w3");
+    world.workloads.removeIf(workload -> !workload.volume.isEmpty());
+    world.machines.values().forEach(machine -> machine.data.clear());
+    ends(Command.of(LARGE, YES), 0, "");
+    has("m1", "w3", "w4");
+  }
+
+  @Test
+  void repairsRunAtALimitAndAStrayMakesRoom() throws Exception {
+    world.killsAt = request -> request.equals("start");
+    cluster.checkout().run(Command.of(FILE.withWorkers("old", 1), YES).removing("w1", "w2"));
+    ClusterText more = FILE.withWorkers("w", 3);
+    cluster.damage("m1");
+    ends(Command.of(more.with("  id: ours\n  maxMonthly: 40"), YES), 6, "monthly-limit-exceeded");
+    assertThat(cluster.isRepaired("m1")).isTrue();
+    world.fault = Fault.QUOTA;
+    world.quota = 4;
+    cluster.damage("m1");
+    ends(Command.of(more, YES), 1, "provider-refused");
+    assertThat(cluster.isRepaired("m1")).isTrue();
+    ends(Command.of(more, YES).removing("old1"), 0, "");
+    has("m1", "w1", "w2", "w3");
+  }
+
+  @Test
+  void aFileWithoutProofChangesNothing() throws Exception {
+    Checkout other = cluster.newCheckout();
+    Command takeover = Command.of(FILE.withWorkers("w", 3).with(""), REVIEWED);
+    assertThat(Checkout.text(other.apply(takeover).plan(false).proposal())).contains("servers-not-proven");
+    assertThat(ends(other, takeover, 6, "servers-not-proven")).contains("`provider.id` to ours");
+    has("m1", "w1", "w2");
+    ends(takeover, 0, "");
+  }
+
+  @Test
+  void anAddedDiskOrAVolumeIsReplacedOnlyByName() throws Exception {
+    world.machine("w1").data.add("the added disk scsi1");
+    assertThat(ends(Command.of(LARGE, REVIEWED), 6, "server-in-use")).contains("scsi1", "apply --replace w1");
+    has("m1", "w1", "w3");
+    world.addVolume("db", "w1");
+    assertThat(ends(Command.of(LARGE, NONE).replacing("w1"), 0, ""))
+        .contains("deleting its server also deletes the local volume app/db, the added disk scsi1");
+    has("m1", "w3", "w4");
+  }
+
+  @Test
+  void dataThatAppearsDuringARunKeepsItsServer() throws Exception {
+    world.killsAt =
+        request -> request.equals("nodes/drain/drain") && !world.machine("w1").data.add("the added disk scsi1");
+    Ending ending = cluster.checkout().run(Command.of(FILE.withWorkers("w", 1), NONE).removing("w1"));
+    assertThat(ending.text()).contains("data that the plan did not name: the added disk scsi1");
+    assertThat(world.readyNodes("w")).containsExactly("w1", "w2");
+  }
+
+  @Test
+  void anUnlistedServerIsGoneOnlyIfTheProviderConfirmsIt() throws Exception {
+    world.machine("w2").isRunning = false;
+    world.fault = Fault.INCOMPLETE_LISTING;
+    assertThat(ends(cluster.newCheckout(), Command.of(FILE, YES), 1, ""))
+        .contains("the server of w2 exists, but the provider does not list it");
+    assertThat(world.nodes).containsOnlyKeys("m1", "w1", "w2");
+    world.machines.remove("w2");
+    ends(cluster.newCheckout(), Command.of(FILE, NONE), 0, "");
+    assertThat(world.nodes).containsOnlyKeys("m1", "w1", "w3");
+  }
+
+  @Test
+  void nothingIsBoughtForAFileThatTheClusterRefuses() throws Exception {
+    ends(Command.of(FILE.withWorkers("w", 3).with("  id: ours\ndomain: other.internal"), YES), 6, "domain-immutable");
+    has("m1", "w1", "w2");
+  }
+
+  @Test
+  void theSameCommandFinishesAfterItsFirstNodeIsGone() throws Exception {
+    Command both = Command.of(FILE, NONE).replacing("w1", "w2");
+    world.killsAt = _ -> !world.machines.containsKey("w1");
+    assertThat(cluster.checkout().run(both).wasKilled()).isTrue();
+    ends(both, 0, "");
+    has("m1", "w3", "w4");
+    ends(both.replacing("w9"), 2, "node-not-in-file");
+  }
+}
