@@ -31,6 +31,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class SimulatedHosts implements Machines, Hosts {
   static final String LOGIN_KEY = newKey();
 
+  /** The address that every login comes from. */
+  static final String SOURCE = "198.51.100.7";
+
   /** The key that each running machine presents, by node name. */
   final Map<String, String> keys = new ConcurrentHashMap<>();
 
@@ -151,6 +154,9 @@ final class SimulatedHosts implements Machines, Hosts {
     }
     if (script.equals(Scripts.script("servers/disable-cloud-init"))) {
       withoutCloudInit.add(name);
+    }
+    if (script.equals(Scripts.script("logins/source"))) {
+      return "source " + SOURCE + "\n";
     }
     if (stored.isEmpty() || empty.contains(name)) {
       return "end\n";
