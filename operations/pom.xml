@@ -12,6 +12,11 @@
   <name>Mainstay: operations</name>
   <description>What a user can ask for, with locks, approval and journals; shared by all front ends</description>
 
+  <properties>
+    <!-- The simulation computes many checksums. -->
+    <short.run>${long.run}</short.run>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.mainstay</groupId>

@@ -81,7 +81,9 @@ case $operation in
   disks)
     ec2 describe-instances --instance-ids "$id" | jq '{disks: [.Reservations[].Instances[] | .RootDeviceName as $root | .BlockDeviceMappings[] |
       select(.Ebs.DeleteOnTermination and .DeviceName != $root and .DeviceName != "/dev/xvda") | "the added volume \(.Ebs.VolumeId)"]}' ;;
-  list) servers tag:mainstay-cluster "$(field .cluster)" | jq '{servers: .}' ;;
+  list)
+    servers "$(field 'if .clusterId then "tag:mainstay-id" else "tag:mainstay-cluster" end')" "$(field '.clusterId // .cluster')" |
+      jq '{servers: .}' ;;
   get) servers instance-id "$id" | jq '{server: .[0]}' ;;
   create) create ;;
   start) ec2 start-instances --instance-ids "$id" ;;

@@ -110,14 +110,13 @@ public final class ApplyOperation implements Operation {
 
   ProvidedApply with(ProvidedCluster provided) {
     return new ProvidedApply(
-                provided,
-                new Nodes(command),
-                new ServerRequest(
-                    provided.file(), request.options(), request.removable(), request.only()),
-                command);
- }
+        provided,
+        new Nodes(command),
+        new ServerRequest(provided.file(), request.options(), request.removable(), request.only()),
+        command);
+  }
 
- private record Nodes(String name) implements NodeApply {
+  private record Nodes(String name) implements NodeApply {
     @Override
     public Preview plan(ManagedCluster cluster, ApplyChanges.Request request, boolean withDiff)
         throws InterruptedException {

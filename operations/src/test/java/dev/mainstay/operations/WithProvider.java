@@ -9,7 +9,8 @@ import dev.mainstay.operations.servers.ProvidedCluster;
 public final class WithProvider {
   private WithProvider() {}
 
-  public static ProvidedApply apply(ManagedCluster cluster, Provider provider, ApplyRequest request) {
+  public static ProvidedApply apply(
+      ManagedCluster cluster, Provider provider, ApplyRequest request) {
     return new ApplyOperation(cluster, request).with(new ProvidedCluster(cluster, provider));
   }
 }

@@ -75,12 +75,16 @@ public final class PlaygroundProvider {
               + """
               provider:
                 command: %s
+                id: %s
                 machine: {type: small, locations: [a, b, c], image: debian-12}  # also: large, debian-13
               masters: %d
               workers: {w: {count: %d}}
               """
                   .formatted(
-                      ClusterFile.scalar(program.toString()), spec.masters(), spec.workers()));
+                      ClusterFile.scalar(program.toString()),
+                      UUID.randomUUID(),
+                      spec.masters(),
+                      spec.workers()));
     }
   }
 

@@ -28,6 +28,12 @@ public interface Provider {
   /** All servers whose label {@link #CLUSTER} is {@code cluster}. The result may lag. */
   List<Server> servers(String cluster) throws InterruptedException;
 
+  /**
+   * The servers whose label {@link #ID} is {@code id}, although their cluster may have another name
+   * than {@code cluster}.
+   */
+  List<Server> serversWithId(String cluster, String id) throws InterruptedException;
+
   /** The current state; empty only if the provider says that there is no such server. */
   Optional<Server> get(String id) throws InterruptedException;
 

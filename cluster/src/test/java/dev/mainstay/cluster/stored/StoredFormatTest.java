@@ -34,7 +34,7 @@ final class StoredFormatTest {
     assertThat(released).isNotEqualTo(STORED);
     for (String stored :
         List.of(STORED, released, STORED.replace("\"format\":5", "\"format\":4"))) {
-      assertThat(StoredFormat.problem(stored)).isEmpty();
+      assertThat(StoredFormat.problem(stored, ClusterApi.recordedIn(stored).isPresent())).isEmpty();
       assertThat(DESCRIPTION.isStoredIn(stored, "id")).isEqualTo(stored.equals(STORED));
       assertThat(ClusterApi.recordedIn(stored)).isPresent();
     }
@@ -59,7 +59,7 @@ final class StoredFormatTest {
   @Test
   void aDamagedConfigurationIsAWarning() {
     for (String stored : List.of(STORED.substring(20), STORED.replace("masters:", "mastres:"))) {
-      assertThat(StoredFormat.problem(stored))
+      assertThat(StoredFormat.problem(stored, ClusterApi.recordedIn(stored).isPresent()))
           .get()
           .extracting(Problem::code, Problem::isError)
           .containsExactly(StoredError.STORED_CONFIGURATION_DAMAGED, false);

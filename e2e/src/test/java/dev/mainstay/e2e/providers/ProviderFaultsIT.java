@@ -20,10 +20,13 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.file.ClusterFileText;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.ApplyRequest;
+import dev.mainstay.operations.ResetOperation;
+import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.servers.DestroyOperation;
+import dev.mainstay.operations.servers.LocateNodes;
 import dev.mainstay.operations.servers.ProvidedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -336,6 +339,32 @@ final class ProviderFaultsIT {
     user.forget();
     asksFor(user, "masters: 1\nworkers: 1");
     assertThat(plannedSteps()).containsExactly("servers/create/w2", "servers/create/w2/boot");
+  }
+
+  @Test
+  void anotherNameWithTheSameIdBuildsNoSecondCluster() throws Exception {
+    asksFor(user, "  id: ours\nmasters: 1");
+    install();
+    Path file = user.cluster().file();
+    Files.writeString(file, Files.readString(file).replace("name: demo", "name: other"));
+    assertThat(user.create()).contains("servers-not-proven", "belongs to the cluster demo");
+    assertThat(account.names()).containsExactly("m1");
+  }
+
+  @Test
+  void aSecondFileWithTheSameNameAndKeyOnlyReads(@TempDir Path directory) throws Exception {
+    install();
+    ControlMachine other = asksFor(new ControlMachine(directory, hosts), "masters: 5");
+    assertThat(other.warnings()).containsExactly("servers-not-proven provider");
+    ManagedCluster located = LocateNodes.of(other.cluster(), Duration.ZERO);
+    assertThat(
+            List.of(
+                other.create(),
+                other.destroy(),
+                ControlMachine.run(
+                    new ResetOperation(located), RunObserver.NONE, new StopSignal())))
+        .allMatch(failure -> failure.contains("servers-not-proven"));
+    assertThat(account.names()).hasSize(3);
   }
 
   @Test

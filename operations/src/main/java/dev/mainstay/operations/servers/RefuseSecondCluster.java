@@ -2,11 +2,15 @@ package dev.mainstay.operations.servers;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.providers.Provider;
+import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.cluster.servers.Inventory.State;
 import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.provider.NodeGroups;
+import java.util.List;
 
 /** Keeps an apply from starting a new cluster in the place of one that exists, or has existed. */
 record RefuseSecondCluster(ProvidedCluster provided, Inventory inventory) {
@@ -26,6 +30,25 @@ record RefuseSecondCluster(ProvidedCluster provided, Inventory inventory) {
               "Nothing was changed. Keep the current masters in the file until a new group has"
                   + " joined. To start over, run %s.",
               mainstay("destroy")));
+    }
+    if (isEmpty && inventory.doubt().isEmpty()) {
+      refuseRenaming();
+    }
+  }
+
+  private void refuseRenaming() throws InterruptedException {
+    String name = provided.file().name().value();
+    String id = provided.file().get(NodeGroups.KEY).id();
+    List<Server> servers = id.isEmpty() ? List.of() : provided.provider().serversWithId(name, id);
+    for (Server server : servers) {
+      if (!server.label(Provider.CLUSTER).equals(name)) {
+        throw new Failure.Refused(
+            ServerError.SERVERS_NOT_PROVEN,
+            "`provider.id` belongs to the cluster %s, but the cluster file has the name %s"
+                .formatted(server.label(Provider.CLUSTER), name),
+            "Nothing was changed. A cluster cannot be renamed, so restore `name`. For a second"
+                + " cluster, also choose another `provider.id`.");
+      }
     }
   }
 

@@ -56,7 +56,10 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
               "add %s on %s; then drain and remove this node, %sand delete %s"
                   .formatted(
                       one.successor().name(),
-                      steps.describe(one.successor()), one.successor().group().template().isMaster() ? "copy its etcd backups, " : "",
+                      steps.describe(one.successor()),
+                      one.successor().group().template().isMaster()
+                          ? "copy its etcd backups, "
+                          : "",
                       steps.describe(one.old(), one.departure().removal().data())),
               one.successor().group().template().isMaster()
                   ? Disruption.CONTROL_PLANE

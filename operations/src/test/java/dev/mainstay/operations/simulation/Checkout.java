@@ -38,7 +38,8 @@ record Checkout(Path directory, World world, Bundle bundle) {
   }
 
   ProvidedApply apply(Command command) {
-    return WithProvider.apply(cluster(command.file()), new SimulatedProvider(world), command.request());
+    return WithProvider.apply(
+        cluster(command.file()), new SimulatedProvider(world), command.request());
   }
 
   /** Runs the command, and fails if it breaks a rule. */
@@ -57,7 +58,8 @@ record Checkout(Path directory, World world, Bundle bundle) {
             world.rules.show(text(proposal));
           }
         };
-    PlanRunner runner = new PlanRunner(cluster(command.file()), approval, observer, new StopSignal());
+    PlanRunner runner =
+        new PlanRunner(cluster(command.file()), approval, observer, new StopSignal());
     Ending ending;
     try {
       apply(command).run(runner);

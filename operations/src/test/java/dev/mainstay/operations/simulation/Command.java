@@ -30,7 +30,9 @@ record Command(ClusterText file, Level level, Set<String> removed, Set<String> r
   ApplyRequest request() {
     // Simulated pods do not need time to start.
     return new ApplyRequest(
-        new PlanChanges.Wishes(names(replaced), Duration.ZERO, Set.of()), names(removed), List.of());
+        new PlanChanges.Wishes(names(replaced), Duration.ZERO, Set.of()),
+        names(removed),
+        List.of());
   }
 
   private static Set<NodeName> names(Set<String> nodes) {

@@ -16,7 +16,8 @@ import java.util.Optional;
 
 /** A cluster that the real apply has created in a new {@link World}. */
 record Installation(World world, Checkout checkout, ClusterText file) {
-  static Installation of(Path directory, ClusterText file) throws IOException, InterruptedException {
+  static Installation of(Path directory, ClusterText file)
+      throws IOException, InterruptedException {
     World world = new World();
     Checkout checkout = new Checkout(directory, world, Fixture.filledBundle(directory));
     Checkout.Ending ending = checkout.run(Command.of(file, Level.NONE));
@@ -31,13 +32,30 @@ record Installation(World world, Checkout checkout, ClusterText file) {
     for (String master : world.readyNodes("m")) {
       String name = "demo-" + master + "-" + ++world.lastId + ".db";
       BackupRecord record =
-          new BackupRecord("demo", "id", "1", master, "alone", Instant.EPOCH, "3.6.8", 1, -1, 1, 1, 1, 1, HostFile.sha256(name), Optional.empty(), Optional.empty());
+          new BackupRecord(
+              "demo",
+              "id",
+              "1",
+              master,
+              "alone",
+              Instant.EPOCH,
+              "3.6.8",
+              1,
+              -1,
+              1,
+              1,
+              1,
+              1,
+              HostFile.sha256(name),
+              Optional.empty(),
+              Optional.empty());
       world.machine(master).backups.put("/backups/" + name, record.text().replace("\n", ""));
     }
   }
 
   Checkout newCheckout() throws IOException {
-    return new Checkout(Files.createTempDirectory(checkout.directory(), ""), world, checkout.bundle());
+    return new Checkout(
+        Files.createTempDirectory(checkout.directory(), ""), world, checkout.bundle());
   }
 
   /** Deletes a file that an apply restores. */
@@ -46,6 +64,8 @@ record Installation(World world, Checkout checkout, ClusterText file) {
   }
 
   boolean isRepaired(String node) {
-    return Objects.requireNonNull(world.machine(node).host).files.containsKey(EtcdBackupFiles.TIMER);
+    return Objects.requireNonNull(world.machine(node).host)
+        .files
+        .containsKey(EtcdBackupFiles.TIMER);
   }
 }

@@ -45,7 +45,8 @@ final class Rules {
     shown.setLength(0);
     drained.clear();
     readyAtStart = world.machines.values().stream().filter(one -> world.isReady(one.node)).toList();
-    markedAtStart = world.machines.values().stream().filter(Machine::isMarked).collect(Collectors.toSet());
+    markedAtStart =
+        world.machines.values().stream().filter(Machine::isMarked).collect(Collectors.toSet());
   }
 
   void show(String text) {
@@ -63,9 +64,13 @@ final class Rules {
   }
 
   void afterRequest() {
-    require(world.members.isEmpty() || world.hasQuorum(), "quorum: it is lost", world.members.toString());
+    require(
+        world.members.isEmpty() || world.hasQuorum(),
+        "quorum: it is lost",
+        world.members.toString());
     // A node that is back in service owes nothing once its workloads have recovered.
-    owed.keySet().removeIf(node -> world.isReady(node) && !world.node(node).isCordoned && isPaid(node));
+    owed.keySet()
+        .removeIf(node -> world.isReady(node) && !world.node(node).isCordoned && isPaid(node));
   }
 
   void beforeDrain(String node) {
@@ -85,14 +90,16 @@ final class Rules {
                   node));
     }
     for (String earlier : drained) {
-      require(earlier.equals(node) || isPaid(earlier), "successor: drained after a failed drain", node);
+      require(
+          earlier.equals(node) || isPaid(earlier), "successor: drained after a failed drain", node);
     }
     drained.add(node);
   }
 
   void beforeEviction(Workload workload, String node) {
     if (!workload.volume.equals(node)) {
-      owed.computeIfAbsent(node, _ -> new HashMap<>()).merge(workload, workload.pods.size(), Math::max);
+      owed.computeIfAbsent(node, _ -> new HashMap<>())
+          .merge(workload, workload.pods.size(), Math::max);
     }
   }
 
@@ -124,7 +131,11 @@ final class Rules {
   }
 
   private int appliedCount(String group) {
-    return ClusterApi.recordedIn(world.description).orElseThrow().get(NodeGroups.KEY).groups().stream()
+    return ClusterApi.recordedIn(world.description)
+        .orElseThrow()
+        .get(NodeGroups.KEY)
+        .groups()
+        .stream()
         .filter(one -> one.name().equals(group))
         .mapToInt(NodeGroup::count)
         .sum();
@@ -146,17 +157,25 @@ final class Rules {
             .filter(other -> other != machine && world.members.containsKey(other.node))
             .flatMap(other -> other.backups.values().stream())
             .collect(Collectors.toSet());
-    require(elsewhere.containsAll(machine.backups.values()), "data: etcd backups are lost", machine.node);
+    require(
+        elsewhere.containsAll(machine.backups.values()),
+        "data: etcd backups are lost",
+        machine.node);
   }
 
   void beforeDeletion(Machine machine) {
     beforeRemoval(machine.node);
-    require(!world.nodes.containsKey(machine.node), "consent: deleted while it is a node", machine.node);
-    machine.data.forEach(data -> require(shown().contains(data), "data: never named: " + data, machine.node));
+    require(
+        !world.nodes.containsKey(machine.node),
+        "consent: deleted while it is a node",
+        machine.node);
+    machine.data.forEach(
+        data -> require(shown().contains(data), "data: never named: " + data, machine.node));
   }
 
   void end(Checkout.Ending ending) {
-    require(!ending.code().equals("internal-error") || ending.wasKilled(), "a step has crashed", "");
+    require(
+        !ending.code().equals("internal-error") || ending.wasKilled(), "a step has crashed", "");
     for (String node : drained) {
       require(
           ending.wasKilled()
@@ -167,11 +186,17 @@ final class Rules {
           node);
     }
     for (Machine gone : readyAtStart) {
-      if (!gone.data.isEmpty() && gone.isMarked() && !markedAtStart.contains(gone) && !command.names(gone.node)) {
+      if (!gone.data.isEmpty()
+          && gone.isMarked()
+          && !markedAtStart.contains(gone)
+          && !command.names(gone.node)) {
         readyAtStart.stream()
             .filter(kept -> kept.group().equals(gone.group()) && kept.data.isEmpty())
             .forEach(kept ->
-                require(ending.exit() != 0 || kept.isMarked(), "data: an empty node was kept instead", gone.node));
+                require(
+                    ending.exit() != 0 || kept.isMarked(),
+                    "data: an empty node was kept instead",
+                    gone.node));
       }
     }
     if (ending.exit() == 0 && !isInDoubt()) {
@@ -190,7 +215,10 @@ final class Rules {
           "ending: success with an outdated node",
           node);
     }
-    require(counts.equals(command.file().counts()), "ending: success with other counts", counts.toString());
+    require(
+        counts.equals(command.file().counts()),
+        "ending: success with other counts",
+        counts.toString());
     for (Machine machine : world.machines.values()) {
       require(
           !command.names(machine.node)

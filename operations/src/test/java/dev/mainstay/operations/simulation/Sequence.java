@@ -17,7 +17,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Mutable: a random history of one cluster. In the end, the faults stop and the file is reached. */
+/**
+ * Mutable: a random history of one cluster. In the end, the faults stop and the file is reached.
+ */
 final class Sequence {
   private static final int EDITS = 4;
   private static final Pattern ADVICE = Pattern.compile("--(remove|replace) (\\w+)");
@@ -63,13 +65,18 @@ final class Sequence {
   private void disturb() {
     cluster.backUp();
     List<String> workers =
-        world.nodes.keySet().stream().filter(node -> world.isReady(node) && !node.startsWith("m")).toList();
+        world.nodes.keySet().stream()
+            .filter(node -> world.isReady(node) && !node.startsWith("m"))
+            .toList();
     if (workers.isEmpty()) {
       return;
     }
     String node = anyOf(workers);
     String name = "app" + story.size();
-    String event = any("volume", "volume", "disk", "pinned", "pinned", "broken", "budget", "off", "lost", "calm");
+    String event =
+        any(
+            "volume", "volume", "disk", "pinned", "pinned", "broken", "budget", "off", "lost",
+            "calm");
     story.add(event + " " + node);
     switch (event) {
       case "volume" -> world.addVolume(name, node);
@@ -86,8 +93,10 @@ final class Sequence {
 
   private boolean canLoseMaster() {
     return world.members.size() >= 3
-        && world.members.keySet().stream().allMatch(node -> world.isReady(node) && !world.machine(node).isMarked())
-        && world.machines.values().stream().filter(Machine::isMaster).count() == world.members.size()
+        && world.members.keySet().stream()
+            .allMatch(node -> world.isReady(node) && !world.machine(node).isMarked())
+        && world.machines.values().stream().filter(Machine::isMaster).count()
+            == world.members.size()
         && files.getLast().masters() == world.members.size();
   }
 
@@ -104,13 +113,15 @@ final class Sequence {
           case 2, 3 -> file.withWorkers(file.group(), file.workers() > 1 ? file.workers() - 1 : 3);
           case 4 -> file.withWorkers(file.group().equals("w") ? "app" : "w", 2);
           case 5 -> file.withMasters(4 - file.masters(), file.masterImage());
-          case 6 -> file.withMasters(file.masters(), file.masterImage().equals("old") ? "new" : "old");
+          case 6 ->
+              file.withMasters(file.masters(), file.masterImage().equals("old") ? "new" : "old");
           // A checkout that nobody has updated.
           case 7 -> anyOf(files);
           default -> file;
         };
     files.add(edited);
-    Command command = Command.of(edited, any(Level.NONE, Level.YES, Level.YES, Level.REVIEWED, Level.REVIEWED));
+    Command command =
+        Command.of(edited, any(Level.NONE, Level.YES, Level.YES, Level.REVIEWED, Level.REVIEWED));
     List<String> workers = world.readyNodes(edited.group());
     return edited.equals(file) && !workers.isEmpty() ? command.replacing(anyOf(workers)) : command;
   }
@@ -121,7 +132,8 @@ final class Sequence {
       checkouts.add(cluster.newCheckout());
     }
     world.fault = random.nextInt(3) == 0 ? any(Fault.values()) : Fault.NONE;
-    if (world.machines.values().stream().anyMatch(machine -> !machine.isRunning) && random.nextBoolean()) {
+    if (world.machines.values().stream().anyMatch(machine -> !machine.isRunning)
+        && random.nextBoolean()) {
       world.fault = Fault.INCOMPLETE_LISTING;
     }
     world.quota = world.machines.size() + random.nextInt(2);
@@ -146,7 +158,10 @@ final class Sequence {
     AtomicReference<String> previous = new AtomicReference<>("");
     world.killsAt =
         request ->
-            (!isAimed || previous.getAndSet(request).matches("nodes/(drain/drain|remove/.*)|steps/(delete|apply).*|delete"))
+            (!isAimed
+                    || previous
+                        .getAndSet(request)
+                        .matches("nodes/(drain/drain|remove/.*)|steps/(delete|apply).*|delete"))
                 && left.getAndDecrement() == 0;
   }
 
@@ -157,13 +172,17 @@ final class Sequence {
     if (isDamaged) {
       cluster.damage(master);
     }
-    story.add("%s in checkout %d with %s".formatted(command, checkouts.indexOf(checkout), world.fault));
+    story.add(
+        "%s in checkout %d with %s".formatted(command, checkouts.indexOf(checkout), world.fault));
     Ending ending = checkout.run(command);
     story.add("  -> %d %s %s".formatted(ending.exit(), ending.code(), world.machines.keySet()));
     assertThat(ending.wasKilled() || isExplained(ending, command))
         .as("ending: a failure without a cause%n%s", ending.text())
         .isTrue();
-    if (isDamaged && ending.code().equals("server-sold-out") && !ending.wasKilled() && world.isReady(master)) {
+    if (isDamaged
+        && ending.code().equals("server-sold-out")
+        && !ending.wasKilled()
+        && world.isReady(master)) {
       assertThat(cluster.isRepaired(master)).as("doubt: a repair did not run").isTrue();
     }
     return ending;
@@ -174,10 +193,15 @@ final class Sequence {
     return switch (ending.code()) {
       case "" -> ending.exit() == 0 || isAnyDown;
       case "removal-not-confirmed" -> command.level() != Level.REVIEWED;
-      case "server-in-use" -> isAnyDown || world.machines.values().stream().anyMatch(one -> !one.data.isEmpty());
-      case "evicted-pods-not-ready" -> isAnyDown || world.workloads.stream().anyMatch(one -> one.volume.isEmpty() && !one.name.equals("web"));
+      case "server-in-use" ->
+          isAnyDown || world.machines.values().stream().anyMatch(one -> !one.data.isEmpty());
+      case "evicted-pods-not-ready" ->
+          isAnyDown
+              || world.workloads.stream()
+                  .anyMatch(one -> one.volume.isEmpty() && !one.name.equals("web"));
       case "drain-incomplete" -> world.workloads.stream().anyMatch(one -> one.hasStrictBudget);
-      case "servers-unknown" -> world.fault == Fault.DOWN || world.fault == Fault.INCOMPLETE_LISTING;
+      case "servers-unknown" ->
+          world.fault == Fault.DOWN || world.fault == Fault.INCOMPLETE_LISTING;
       case "server-sold-out" -> world.fault == Fault.SOLD_OUT;
       case "provider-refused" -> world.fault == Fault.QUOTA;
       default -> false;
@@ -193,7 +217,10 @@ final class Sequence {
     }
     String[] nodes = options.stream().map(option -> option.group(2)).toArray(String[]::new);
     Command command = Command.of(file, level);
-    command = options.getFirst().group(1).equals("remove") ? command.removing(nodes) : command.replacing(nodes);
+    command =
+        options.getFirst().group(1).equals("remove")
+            ? command.removing(nodes)
+            : command.replacing(nodes);
     return level == Level.REVIEWED ? run(command) : attempt(command);
   }
 
@@ -206,6 +233,7 @@ final class Sequence {
     assertThat(ending.exit()).as("the file is not reached%n%s", ending.text()).isZero();
     assertThat(world.machines.keySet()).isEqualTo(world.nodes.keySet());
     assertThat(world.members.keySet()).containsExactlyElementsOf(world.readyNodes("m"));
-    assertThat(cluster.newCheckout().apply(command).plan(false).proposal().plan().steps()).isEmpty();
+    assertThat(cluster.newCheckout().apply(command).plan(false).proposal().plan().steps())
+        .isEmpty();
   }
 }

@@ -71,7 +71,8 @@ final class ServerFaultsTest {
 
   @Test
   void aReplacementNeedsATerminalOrYes() throws Exception {
-    assertThat(ends(Command.of(LARGE, NONE), 6, "removal-not-confirmed")).contains("apply --yes", "the server w1.", "the server w2.");
+    assertThat(ends(Command.of(LARGE, NONE), 6, "removal-not-confirmed"))
+        .contains("apply --yes", "the server w1.", "the server w2.");
     has("m1", "w1", "w2");
   }
 
@@ -80,7 +81,9 @@ final class ServerFaultsTest {
     Collection<String> backups = List.copyOf(world.machine("m1").backups.values());
     assertThat(ends(Command.of(FILE.withMasters(1, "new"), YES), 0, "")).contains("etcd backups");
     ends(Command.of(FILE, YES), 0, "");
-    assertThat(world.machine("m3").backups.values()).isNotEmpty().containsExactlyElementsOf(backups);
+    assertThat(world.machine("m3").backups.values())
+        .isNotEmpty()
+        .containsExactlyElementsOf(backups);
   }
 
   @Test
@@ -149,7 +152,8 @@ final class ServerFaultsTest {
   void aFileWithoutProofChangesNothing() throws Exception {
     Checkout other = cluster.newCheckout();
     Command takeover = Command.of(FILE.withWorkers("w", 3).with(""), REVIEWED);
-    assertThat(Checkout.text(other.apply(takeover).plan(false).proposal())).contains("servers-not-proven");
+    assertThat(Checkout.text(other.apply(takeover).plan(false).proposal()))
+        .contains("servers-not-proven");
     assertThat(ends(other, takeover, 6, "servers-not-proven")).contains("`provider.id` to ours");
     has("m1", "w1", "w2");
     ends(takeover, 0, "");
@@ -158,7 +162,8 @@ final class ServerFaultsTest {
   @Test
   void anAddedDiskOrAVolumeIsReplacedOnlyByName() throws Exception {
     world.machine("w1").data.add("the added disk scsi1");
-    assertThat(ends(Command.of(LARGE, REVIEWED), 6, "server-in-use")).contains("scsi1", "apply --replace w1");
+    assertThat(ends(Command.of(LARGE, REVIEWED), 6, "server-in-use"))
+        .contains("scsi1", "apply --replace w1");
     has("m1", "w1", "w3");
     world.addVolume("db", "w1");
     assertThat(ends(Command.of(LARGE, NONE).replacing("w1"), 0, ""))
@@ -169,8 +174,11 @@ final class ServerFaultsTest {
   @Test
   void dataThatAppearsDuringARunKeepsItsServer() throws Exception {
     world.killsAt =
-        request -> request.equals("nodes/drain/drain") && !world.machine("w1").data.add("the added disk scsi1");
-    Ending ending = cluster.checkout().run(Command.of(FILE.withWorkers("w", 1), NONE).removing("w1"));
+        request ->
+            request.equals("nodes/drain/drain")
+                && !world.machine("w1").data.add("the added disk scsi1");
+    Ending ending =
+        cluster.checkout().run(Command.of(FILE.withWorkers("w", 1), NONE).removing("w1"));
     assertThat(ending.text()).contains("data that the plan did not name: the added disk scsi1");
     assertThat(world.readyNodes("w")).containsExactly("w1", "w2");
   }
@@ -189,7 +197,10 @@ final class ServerFaultsTest {
 
   @Test
   void nothingIsBoughtForAFileThatTheClusterRefuses() throws Exception {
-    ends(Command.of(FILE.withWorkers("w", 3).with("  id: ours\ndomain: other.internal"), YES), 6, "domain-immutable");
+    ends(
+        Command.of(FILE.withWorkers("w", 3).with("  id: ours\ndomain: other.internal"), YES),
+        6,
+        "domain-immutable");
     has("m1", "w1", "w2");
   }
 

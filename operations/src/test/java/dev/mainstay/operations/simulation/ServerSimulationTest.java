@@ -7,7 +7,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code -Dseed=N -Dsequences=1} repeats a sequence. Parallel steps can still end in another order. */
+/**
+ * {@code -Dseed=N -Dsequences=1} repeats a sequence. Parallel steps can still end in another order.
+ */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ServerSimulationTest {
   static LongStream seeds() {
@@ -22,7 +24,8 @@ final class ServerSimulationTest {
     try {
       sequence.run();
     } catch (AssertionError | RuntimeException e) {
-      throw new AssertionError("seed " + seed + ":\n" + String.join("\n", sequence.story) + "\n" + e.getMessage(), e);
+      throw new AssertionError(
+          "seed " + seed + ":\n" + String.join("\n", sequence.story) + "\n" + e.getMessage(), e);
     }
   }
 }

@@ -24,7 +24,8 @@ record SimulatedApi(World world) {
   boolean drain(String fullName) {
     String node = shortName(fullName);
     cordon(node);
-    List<Workload> evicted = world.workloads.stream().filter(one -> one.pods.contains(node)).toList();
+    List<Workload> evicted =
+        world.workloads.stream().filter(one -> one.pods.contains(node)).toList();
     for (Workload workload : evicted) {
       if (!workload.hasStrictBudget) {
         evict(workload, node, workload.pods.size());
@@ -53,7 +54,8 @@ record SimulatedApi(World world) {
         cordon(node);
         world.workloads.stream()
             .filter(one -> !one.hasStrictBudget)
-            .filter(one -> arguments.stream().anyMatch(pod -> pod.startsWith("app/" + one.name + "-")))
+            .filter(
+                one -> arguments.stream().anyMatch(pod -> pod.startsWith("app/" + one.name + "-")))
             .forEach(one -> evict(one, node, 1));
       }
       case "nodes/drain/undrain" -> {
@@ -69,7 +71,8 @@ record SimulatedApi(World world) {
       case "nodes/labels/change" -> label(arguments);
       case "steps/apply-manifest" -> {
         if (input.contains("\"cluster.json\"")) {
-          world.description = JsonMapper.shared().readTree(input).at("/data/cluster.json").asString();
+          world.description =
+              JsonMapper.shared().readTree(input).at("/data/cluster.json").asString();
         }
       }
       case "steps/members-healthy" -> {
@@ -114,7 +117,9 @@ record SimulatedApi(World world) {
     return switch (script) {
       case "observe/cluster" -> cluster();
       case "lock/members" ->
-          world.members.keySet().stream().map(node -> node + DOMAIN + "\n").collect(Collectors.joining());
+          world.members.keySet().stream()
+              .map(node -> node + DOMAIN + "\n")
+              .collect(Collectors.joining());
       case "nodes/drain/replicas" ->
           world.workloads.stream().map(SimulatedApi::replicas).collect(Collectors.joining());
       case "nodes/drain/expected" ->
@@ -165,7 +170,8 @@ record SimulatedApi(World world) {
       case "nodes" -> nodes();
       case "pods" ->
           withVolumes
-              .filter(one -> !one.pods.isEmpty() && arguments.getLast().endsWith("=" + one.volume + DOMAIN))
+              .filter(one ->
+                  !one.pods.isEmpty() && arguments.getLast().endsWith("=" + one.volume + DOMAIN))
               .map(one ->
                   """
                   {"metadata": {"namespace": "app", "name": "%s-0"},

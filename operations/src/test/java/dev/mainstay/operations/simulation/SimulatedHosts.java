@@ -87,13 +87,13 @@ record SimulatedHosts(World world, Bundle bundle) implements Hosts {
       @Override
       public Output run(RemoteCommand command) {
         String script = NAMES.getOrDefault(command.script(), "other");
-ByteArrayOutputStream input = new ByteArrayOutputStream();
+        ByteArrayOutputStream input = new ByteArrayOutputStream();
         try {
           (script.equals("hosts/delivery/receive") ? Stdin.EMPTY : command.stdin()).writeTo(input);
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }
-        
+
         synchronized (world) {
           world.request(script);
           Output output =
@@ -171,7 +171,8 @@ ByteArrayOutputStream input = new ByteArrayOutputStream();
         switch (script) {
           case "observe/observe" ->
               host.traces.stream().map(path -> "trace " + path + "\n").collect(Collectors.joining())
-                  + ScriptOutputs.of(host).replace("clock 0", "clock " + System.currentTimeMillis());
+                  + ScriptOutputs.of(host)
+                      .replace("clock 0", "clock " + System.currentTimeMillis());
           case "discovery/identify" ->
               machine.host == null ? "" : "hosts # BEGIN mainstay demo generation 1\n";
           case "stored/description" ->
@@ -180,7 +181,7 @@ ByteArrayOutputStream input = new ByteArrayOutputStream();
                   + "end\n";
           case "certificates/certificates" -> "end\n";
           case "certificates/recovery-tokens" -> "token\n".repeat(arguments.size());
-case "lock/joined" -> world.members.containsKey(machine.node) ? "yes" : "no";
+          case "lock/joined" -> world.members.containsKey(machine.node) ? "yes" : "no";
           case "servers/new-key" -> machine.lastingKey;
           case "nodes/join/credentials" -> line("token -", "token") + line("ca -", "ca");
           case "etcd/backups" ->
@@ -253,7 +254,8 @@ case "lock/joined" -> world.members.containsKey(machine.node) ? "yes" : "no";
       }
       case "etcd/receive-backup" -> {
         if (arguments.getFirst().endsWith(".json")) {
-          machine.backups.put("/inherited/" + arguments.getFirst().replace(".json", ""), input.replace("\n", ""));
+          machine.backups.put(
+              "/inherited/" + arguments.getFirst().replace(".json", ""), input.replace("\n", ""));
         }
       }
       default -> {}

@@ -64,6 +64,11 @@ record SimulatedProvider(World world) implements Provider {
   }
 
   @Override
+  public List<Server> serversWithId(String cluster, String id) {
+    return servers(cluster);
+  }
+
+  @Override
   public Optional<Server> get(String id) {
     return request("get", () -> find(id).map(SimulatedProvider::server));
   }
@@ -103,7 +108,8 @@ record SimulatedProvider(World world) implements Provider {
           machine.image = order.image();
           machine.address = "10.77.0." + (1 + world.lastId);
           machine.labels = order.labels();
-          machine.hostKey = order.userData().replaceFirst("(?s).*\"ed25519_public\":\"(\\S+ \\S+) .*", "$1");
+          machine.hostKey =
+              order.userData().replaceFirst("(?s).*\"ed25519_public\":\"(\\S+ \\S+) .*", "$1");
           machine.lastingKey = SimulatedHosts.newKey();
           world.machines.put(machine.node, machine);
           if (world.fault == Fault.LOST_RESPONSES) {

@@ -66,6 +66,16 @@ public final class CommandProvider implements Provider {
         .toList();
   }
 
+  /** A program that ignores {@code clusterId} may not show a cluster of another name. */
+  @Override
+  public List<Server> serversWithId(String cluster, String id) throws InterruptedException {
+    return items(program.read("list", Map.of("cluster", cluster, "clusterId", id)), "servers")
+        .stream()
+        .map(CommandProvider::server)
+        .filter(server -> server.label(ID).equals(id))
+        .toList();
+  }
+
   @Override
   public Optional<Server> get(String id) throws InterruptedException {
     return Optional.of(program.read("get", Map.of("id", id)).path("server"))

@@ -140,6 +140,13 @@ public final class HetznerProvider implements Provider {
   }
 
   @Override
+  public List<Server> serversWithId(String cluster, String id) throws InterruptedException {
+    return api.list("servers", "&label_selector=" + ID + "%3D" + id).stream()
+        .map(this::server)
+        .toList();
+  }
+
+  @Override
   public Optional<Server> get(String id) throws InterruptedException {
     return api.find("GET", "/servers/" + id, Map.of())
         .map(response -> server(response.path("server")));

@@ -129,6 +129,11 @@ public final class ProxmoxProvider implements Provider {
     return all.stream().filter(server -> server.label(CLUSTER).equals(cluster)).toList();
   }
 
+  @Override
+  public List<Server> serversWithId(String cluster, String id) throws InterruptedException {
+    return all().stream().filter(server -> server.label(ID).equals(id)).toList();
+  }
+
   private List<Server> all() throws InterruptedException {
     List<Server> all = new ArrayList<>();
     for (JsonNode vm : api.list("/cluster/resources?type=vm")) {
