@@ -24,6 +24,21 @@ final class Sequence {
   private static final int EDITS = 4;
   private static final Pattern ADVICE = Pattern.compile("--(remove|replace) (\\w+)");
 
+  /** Consecutive seeds take turns, so that a few of them include each edit. */
+  private enum Edit {
+    TYPE,
+    COUNT,
+    GROUP,
+    MASTERS,
+    TYPE_WITH_DATA,
+    COUNT_WITH_PODS,
+    IMAGE,
+    /** A checkout that nobody has updated. */
+    STALE,
+    NONE
+  }
+
+  private final long seed;
   private final Random random;
   private final Installation cluster;
   private final World world;
@@ -34,7 +49,8 @@ final class Sequence {
   final List<String> story = new ArrayList<>();
 
   Sequence(long seed, Path directory) throws IOException, InterruptedException {
-    random = new Random(new SplittableRandom(seed).nextLong());
+    this.seed = seed;
+random = new Random(new SplittableRandom(seed).nextLong());
     cluster = Installation.of(directory, ClusterText.of(any(1, 1, 3), 2));
     world = cluster.world();
     files.add(cluster.file());
@@ -44,8 +60,9 @@ final class Sequence {
 
   void run() throws IOException, InterruptedException {
     for (int edit = 0; edit < EDITS; edit++) {
-      disturb();
-      Ending ending = attempt(command());
+      Edit next = Edit.values()[(int) ((seed * EDITS + edit) * 4 % Edit.values().length)];
+      disturb(next);
+      Ending ending = attempt(command(next));
       if (random.nextInt(3) > 0) {
         followAdvice(ending, files.getLast(), any(Level.NONE, Level.YES));
       }
@@ -62,8 +79,9 @@ final class Sequence {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  private void disturb() {
-    cluster.backUp();
+  private void disturb(Edit edit) {
+ if (random.nextBoolean()) { calmDown(); }
+ cluster.backUp();
     List<String> workers =
         world.nodes.keySet().stream()
             .filter(node -> world.isReady(node) && !node.startsWith("m"))
@@ -85,8 +103,8 @@ final class Sequence {
       case "broken" -> world.deploy(name, 1, _ -> false);
       case "budget" -> world.deploy(name, 2, _ -> true).hasStrictBudget = true;
       case "off" -> world.machine(node).isRunning = false;
-      case "lost" -> world.machines.remove(canLoseMaster() ? anyOf(world.readyNodes("m")) : node);
-      default -> calmDown();
+      default -> world.machines.remove(canLoseMaster() ? anyOf(world.readyNodes("m")) : node);
+      
     }
     world.schedule();
   }
@@ -105,19 +123,18 @@ final class Sequence {
     world.machines.values().forEach(machine -> machine.isRunning = true);
   }
 
-  private Command command() {
+  private Command command(Edit edit) {
     ClusterText file = files.getLast();
     ClusterText edited =
-        switch (random.nextInt(9)) {
-          case 0, 1 -> file.withType(file.type().equals("small") ? "large" : "small");
-          case 2, 3 -> file.withWorkers(file.group(), file.workers() > 1 ? file.workers() - 1 : 3);
-          case 4 -> file.withWorkers(file.group().equals("w") ? "app" : "w", 2);
-          case 5 -> file.withMasters(4 - file.masters(), file.masterImage());
-          case 6 ->
+        switch (edit) {
+          case TYPE, TYPE_WITH_DATA -> file.withType(file.type().equals("small") ? "large" : "small");
+          case COUNT, COUNT_WITH_PODS -> file.withWorkers(file.group(), file.workers() > 1 ? file.workers() - 1 : 3);
+          case GROUP -> file.withWorkers(file.group().equals("w") ? "app" : "w", 2);
+          case MASTERS -> file.withMasters(4 - file.masters(), file.masterImage());
+          case IMAGE ->
               file.withMasters(file.masters(), file.masterImage().equals("old") ? "new" : "old");
-          // A checkout that nobody has updated.
-          case 7 -> anyOf(files);
-          default -> file;
+          case STALE -> anyOf(files);
+          case NONE -> file;
         };
     files.add(edited);
     Command command =

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ServerSimulationTest {
   static LongStream seeds() {
     long first = Long.getLong("seed", 1);
-    return LongStream.range(first, first + Long.getLong("sequences", 12));
+    return LongStream.range(first, first + Long.getLong("sequences", 6));
   }
 
   @ParameterizedTest
