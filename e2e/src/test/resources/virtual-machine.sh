@@ -14,7 +14,7 @@ case $kind in
   arm64) machine=(qemu-system-aarch64 -M virt -cpu cortex-a72 -append "root=/dev/vda rw console=ttyAMA0 mitigations=off nokaslr norandmaps init_on_alloc=0") emulator=qemu-system-arm ;;
   selinux) machine=(qemu-system-x86_64 -M q35 -cpu max -append "root=/dev/vda rw console=ttyS0 security=selinux selinux=1 enforcing=1") emulator=qemu-system-x86 ;;
   nocloud)
-    machine=(qemu-system-x86_64 -M pc -cpu max -append "root=/dev/vda rw console=ttyS0 mitigations=off nokaslr" -device virtio-scsi-pci
+    machine=(qemu-system-x86_64 -M pc -cpu Westmere -append "root=/dev/vda rw console=ttyS0 mitigations=off nokaslr norandmaps init_on_alloc=0" -device virtio-scsi-pci
       -drive "if=none,id=seed,file=$folder/seed.iso,format=raw,media=cdrom" -device "scsi-cd,drive=seed"
       -monitor "unix:$folder/monitor,server,nowait") emulator=qemu-system-x86 ;;
   unstable) machine=("${XDG_CACHE_HOME:-$HOME/.cache}/mainstay/user-mode-linux/linux") suite=$kind ;;
@@ -47,12 +47,12 @@ if [ "$kind" = arm64 ]; then
 else
   more=apparmor
   [ "$kind" != selinux ] || more=busybox-static,linux-image-cloud-amd64,policycoreutils,selinux-policy-default,selinux-utils
-  [ "$kind" != nocloud ] || more=busybox-static,linux-image-cloud-amd64,cloud-init,netplan.io
+  [ "$kind" != nocloud ] || more=busybox-static,linux-image-cloud-amd64,cloud-init,netplan.io,sudo
   packages --variant=minbase --include=dbus,iproute2,kmod,libpam-systemd,openssh-server,openssl,procps,systemd,systemd-sysv,udev,$more
 fi
 if [ "$kind" = nocloud ]; then
   # cloud-init must not search for a metadata service.
-  echo 'datasource_list: [NoCloud]' > "$root/etc/cloud/cloud.cfg.d/99-test.cfg"
+  printf 'datasource_list: [NoCloud]\nlocale: false\n' > "$root/etc/cloud/cloud.cfg.d/99-test.cfg"
   rm "$root"/etc/ssh/ssh_host_*
 else
   install -D -m 600 "$key" "$root/root/.ssh/authorized_keys"

@@ -77,7 +77,10 @@ record ProxmoxApi(JsonApi api) {
 
   /** What the token may do on a path of the access control list, such as {@code /pool/k8s}. */
   Set<String> privileges(String path) throws InterruptedException {
-    return Set.copyOf(get("/access/permissions?path=" + encode(path)).path(path).propertyNames());
+    return get("/access/permissions?path=" + encode(path))
+        .valueStream()
+        .flatMap(granted -> granted.propertyNames().stream())
+        .collect(Collectors.toSet());
   }
 
   /**
