@@ -176,6 +176,14 @@ final class CloudProvidersE2E implements Machines {
   }
 
   @Test
+  void aPlanFindsAnImageThatThePlaygroundDoesNotHave() throws Exception {
+    Path file = cluster.playground.clusterFile();
+    Files.writeString(file, Files.readString(file).replace("image: debian-12", "image: debian-9"));
+    assertThat(cluster.mainstay("plan").err())
+        .contains("the playground has no image debian-9", "[provider-refused]");
+  }
+
+  @Test
   void theCasOfTheMachineDecideWhoGetsTheToken() throws Exception {
     try (HetznerStandIn account = new HetznerStandIn(this)) {
       PrivateCa ca = PrivateCa.create(directory, "127.0.0.1");

@@ -20,4 +20,19 @@ final class AwaitAddressIT extends ScriptSandbox {
                 .formatted(script("servers/await-address")));
     assertThat(result.out().lines()).containsExactly("attaching", "found");
   }
+
+  @Test
+  void rebootsOnlyAServerThatIsNotANodeAndNoticesWhenItIsBack() throws Exception {
+    Result result =
+        sandbox(
+            """
+            ln -s fake /usr/local/bin/systemd-run
+            %1$s; %2$s || echo waiting
+            rm -r /run/mainstay; %2$s && echo back
+            touch /etc/mainstay/stage; %1$s || echo refused
+            grep -c 'systemctl reboot' /run/calls
+            """
+                .formatted(script("servers/reboot"), script("servers/rebooted")));
+    assertThat(result.out().lines()).containsExactly("waiting", "back", "refused", "1");
+  }
 }

@@ -72,7 +72,7 @@ final class HetznerFirstApplyIT {
   @Test
   void attachesTheNetworkAgainAndThenAdvisesAReplacement() throws Exception {
     ControlMachine user = user("masters: 1");
-    account.failingAttachments = 2;
+    account.failingAttachments.set(2);
     assertThat(user.create())
         .contains("cannot be attached to the private network", "apply --replace m1");
     assertThat(user.create()).isEmpty();
@@ -103,7 +103,7 @@ final class HetznerFirstApplyIT {
   void destroyWaitsForANetworkThatStillListsADeletedServer() throws Exception {
     ControlMachine user = user("masters: 1");
     assertThat(user.create()).isEmpty();
-    account.networkLag = 2;
+    account.networkLag.set(2);
     assertThat(user.destroy()).isEmpty();
     assertThat(account.contents()).isEmpty();
   }

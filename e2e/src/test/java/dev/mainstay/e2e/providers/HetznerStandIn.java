@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -38,10 +39,10 @@ public final class HetznerStandIn extends StandIn {
   volatile Predicate<Vm> sellsOutLate = _ -> false;
 
   /** How many of the next attempts to attach a server to its network fail. */
-  volatile int failingAttachments;
+  final AtomicInteger failingAttachments = new AtomicInteger();
 
   /** For how many reads a network still lists the server that was deleted last. */
-  volatile int networkLag;
+  final AtomicInteger networkLag = new AtomicInteger();
 
   private final Set<String> detached = new HashSet<>();
   private final Map<String, String> actionErrors = new HashMap<>();
@@ -83,8 +84,7 @@ public final class HetznerStandIn extends StandIn {
     switch (path.length == 5 ? path[4] : request.method()) {
       case "GET" -> {
         JsonNode found = vm == null ? withServers(requireNonNull(resources.get(key))) : json(vm);
-        if (path[1].equals("networks") && networkLag > 0) {
-          networkLag = networkLag - 1;
+        if (path[1].equals("networks") && networkLag.getAndDecrement() > 0) {
           found.withArrayProperty("servers").add(lastDeleted);
         }
         return ok(singular(path[1]), found);
@@ -242,8 +242,7 @@ public final class HetznerStandIn extends StandIn {
   }
 
   private Map<String, ?> attach(Vm vm) {
-    if (failingAttachments > 0) {
-      failingAttachments = failingAttachments - 1;
+    if (failingAttachments.getAndDecrement() > 0) {
       detached.add(vm.id);
       return failingAction("action_failed");
     }
