@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -176,6 +177,21 @@ final class ProviderE2E {
   }
 
   private static void autopilotDoes(String action) {
+    autopilotLogs(
+        log -> assertThat(log).contains(action, "Autopilot has finished this action"),
+        () ->
+            await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() ->
+                    CLUSTER
+                        .succeeds("autopilot", "status", "-o", "json")
+                        .json()
+                        .path("state")
+                        .asString()
+                        .equals("watching")));
+  }
+
+  private static void autopilotLogs(Consumer<String> expected, Runnable beforeItStops) {
     Program.Running autopilot = CLUSTER.program.start(CLUSTER.with("autopilot", "-v"));
     Supplier<String> log =
         () -> Program.local("cat", autopilot.out().toString(), autopilot.err().toString());
@@ -183,17 +199,8 @@ final class ProviderE2E {
       await()
           .atMost(Duration.ofMinutes(4))
           .pollInterval(Duration.ofSeconds(1))
-          .untilAsserted(
-              () -> assertThat(log.get()).contains(action, "Autopilot has finished this action"));
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() ->
-              CLUSTER
-                  .succeeds("autopilot", "status", "-o", "json")
-                  .json()
-                  .path("state")
-                  .asString()
-                  .equals("watching"));
+          .untilAsserted(() -> expected.accept(log.get()));
+      beforeItStops.run();
     } finally {
       System.out.println(log.get());
       autopilot.kill();
@@ -202,8 +209,32 @@ final class ProviderE2E {
 
   @Test
   @Order(4)
-  void autopilotReplacesADestroyedMaster() {
+  void autopilotReplacesADestroyedMasterOnceTheProviderResponds() throws IOException {
+    Path program = CLUSTER.playground.clusterFile().resolveSibling("provider");
+    String text = Files.readString(program);
+    // The provider fails as soon as the successor is ready, when its first key is removed.
+    Files.writeString(
+        program,
+        """
+        #!/bin/bash
+        [ ! -e "$0.down" ] || exit 1
+        request=$(cat)
+        [[ $request != *'"label"'* || $request = *mainstay-first-key* ]] || touch "$0.down"
+        exec <<< "$request"
+        """
+            + text);
     CLUSTER.playground.remove(new NodeName("m3"));
+    try {
+      autopilotLogs(
+          log ->
+              assertThat(log)
+                  .contains("The server is ready")
+                  .containsPattern("(?s)the spare m6.*servers-unknown"),
+          () -> {});
+      assertThat(CLUSTER.on("m1", Cluster.etcdctl("member list"))).contains("m3.");
+    } finally {
+      Files.writeString(program, text);
+    }
     autopilotDoes("replace m3 with the spare m6");
     hasHealthyMasters("m1", "m2", "m6");
     CLUSTER.applyChangesNothing();

@@ -70,8 +70,14 @@ public final class PlanServers {
         .filter(server -> Labels.isReady(server) && !isMember(server))
         .map(Member::of)
         .forEach(members::add);
+    // A lost node is no longer a member once its successor has begun to join.
     Stream<Departure> lost =
-        inventory.unlisted().stream()
+        inventory.unreachable().stream()
+            .filter(name ->
+                inventory.members().stream()
+                    .filter(member -> member.name().equals(name))
+                    .allMatch(member -> inventory.serverOf(member).isEmpty()))
+            .sorted()
             .map(name ->
                 new Departure(
                     new Removal(name, Cause.LOST, false, List.of()),

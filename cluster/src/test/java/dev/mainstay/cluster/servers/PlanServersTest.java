@@ -102,6 +102,18 @@ final class PlanServersTest {
   }
 
   @Test
+  void shrinkingKeepsTheSpreadUnlessThatWouldLoseData() {
+    running("a", "a", "b", "c");
+    assertThat(plan(file("old", "masters: 3")).deletions())
+        .extracting(Server::name)
+        .containsExactly("m2");
+    Stream.of("id1", "id2").forEach(id -> data.put(id, List.of("a volume")));
+    assertThat(plan(file("old", "masters: 3")).deletions())
+        .extracting(Server::name)
+        .containsExactly("m4");
+  }
+
+  @Test
   void aFormerNodeNeverReturnsAndAListedOneIsNeverDeleted() {
     running("a", "b", "c");
     members.removeLast();

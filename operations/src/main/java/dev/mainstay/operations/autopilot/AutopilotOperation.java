@@ -7,7 +7,6 @@ import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
 import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
 import dev.mainstay.cluster.autopilot.run.LocatedCluster;
 import dev.mainstay.cluster.lock.ClusterLock;
-import dev.mainstay.cluster.nodes.gate.Consent;
 import dev.mainstay.cluster.nodes.gate.Removal;
 import dev.mainstay.cluster.nodes.gate.RemovalGate;
 import dev.mainstay.cluster.servers.Inventory;
@@ -81,9 +80,7 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
       return;
     }
     Inventory inventory = ProvidedCluster.of(cluster).orElseThrow().inventory(Set.of());
-    RemovalGate gate =
-        new RemovalGate(
-            new Consent(Consent.Level.YES, Set.of()), !inventory.doubt().isEmpty(), false);
+    RemovalGate gate = RemovalGate.ofAutopilot(!inventory.doubt().isEmpty());
     if (!removals.stream().allMatch(gate::allows)) {
       throw inventory.refusal();
     }

@@ -50,7 +50,7 @@ final class Sequence {
 
   Sequence(long seed, Path directory) throws IOException, InterruptedException {
     this.seed = seed;
-random = new Random(new SplittableRandom(seed).nextLong());
+    random = new Random(new SplittableRandom(seed).nextLong());
     cluster = Installation.of(directory, ClusterText.of(any(1, 1, 3), 2));
     world = cluster.world();
     files.add(cluster.file());
@@ -80,8 +80,10 @@ random = new Random(new SplittableRandom(seed).nextLong());
   }
 
   private void disturb(Edit edit) {
- if (random.nextBoolean()) { calmDown(); }
- cluster.backUp();
+    if (random.nextBoolean()) {
+      calmDown();
+    }
+    cluster.backUp();
     List<String> workers =
         world.nodes.keySet().stream()
             .filter(node -> world.isReady(node) && !node.startsWith("m"))
@@ -92,9 +94,12 @@ random = new Random(new SplittableRandom(seed).nextLong());
     String node = anyOf(workers);
     String name = "app" + story.size();
     String event =
-        any(
-            "volume", "volume", "disk", "pinned", "pinned", "broken", "budget", "off", "lost",
-            "calm");
+        switch (edit) {
+          case TYPE, GROUP -> any("pinned", "pinned", "budget", "volume");
+          case TYPE_WITH_DATA, COUNT -> any("volume", "volume", "disk", "broken");
+          case COUNT_WITH_PODS -> any("pinned", "volume", "off");
+          case MASTERS, IMAGE, STALE, NONE -> any("off", "lost", "broken", "disk");
+        };
     story.add(event + " " + node);
     switch (event) {
       case "volume" -> world.addVolume(name, node);
@@ -104,7 +109,6 @@ random = new Random(new SplittableRandom(seed).nextLong());
       case "budget" -> world.deploy(name, 2, _ -> true).hasStrictBudget = true;
       case "off" -> world.machine(node).isRunning = false;
       default -> world.machines.remove(canLoseMaster() ? anyOf(world.readyNodes("m")) : node);
-      
     }
     world.schedule();
   }
@@ -127,8 +131,10 @@ random = new Random(new SplittableRandom(seed).nextLong());
     ClusterText file = files.getLast();
     ClusterText edited =
         switch (edit) {
-          case TYPE, TYPE_WITH_DATA -> file.withType(file.type().equals("small") ? "large" : "small");
-          case COUNT, COUNT_WITH_PODS -> file.withWorkers(file.group(), file.workers() > 1 ? file.workers() - 1 : 3);
+          case TYPE, TYPE_WITH_DATA ->
+              file.withType(file.type().equals("small") ? "large" : "small");
+          case COUNT, COUNT_WITH_PODS ->
+              file.withWorkers(file.group(), file.workers() > 1 ? file.workers() - 1 : 3);
           case GROUP -> file.withWorkers(file.group().equals("w") ? "app" : "w", 2);
           case MASTERS -> file.withMasters(4 - file.masters(), file.masterImage());
           case IMAGE ->

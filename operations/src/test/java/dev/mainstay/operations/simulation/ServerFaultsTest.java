@@ -196,6 +196,15 @@ final class ServerFaultsTest {
   }
 
   @Test
+  void aLostNodeNeedsNoNameAfterItsSuccessorHasBegunToJoin() throws Exception {
+    world.machines.remove("w2");
+    world.killsAt = _ -> world.machines.containsKey("w3") && world.machine("w3").host != null;
+    cluster.checkout().run(Command.of(FILE, NONE));
+    ends(Command.of(FILE, NONE), 0, "");
+    assertThat(world.nodes).containsOnlyKeys("m1", "w1", "w3");
+  }
+
+  @Test
   void nothingIsBoughtForAFileThatTheClusterRefuses() throws Exception {
     ends(
         Command.of(FILE.withWorkers("w", 3).with("  id: ours\ndomain: other.internal"), YES),

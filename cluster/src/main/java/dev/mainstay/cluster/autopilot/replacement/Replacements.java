@@ -6,6 +6,8 @@ import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.failover.ControllerReports;
+import dev.mainstay.cluster.nodes.gate.Removal;
+import dev.mainstay.cluster.nodes.gate.RemovalGate;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.spares.SpareChoice;
 import dev.mainstay.controller.report.NodeReport;
@@ -274,7 +276,9 @@ public final class Replacements {
                   .formatted(node.isMaster() ? "mastersPerDay" : "perDay")));
     }
     List<String> data = seen.localData(node);
-    return data.isEmpty()
+    // The action checks the inventory of the servers when it starts.
+    return RemovalGate.ofAutopilot(false)
+            .allows(new Removal(node.name(), Removal.Cause.DEAD, false, data))
         ? Optional.empty()
         : Optional.of(blocked(node, "it has local data: " + String.join(", ", data)));
   }

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.nodes.gate;
 
+import java.util.Set;
+
 /**
  * The decision that precedes every removal of a node and every deletion of a server. Pure.
  *
@@ -23,6 +25,11 @@ public record RemovalGate(Consent consent, boolean isInDoubt, boolean lacksSucce
     HAS_DATA,
     /** A later plan removes it, after the new nodes have joined. */
     AWAITS_SUCCESSORS
+  }
+
+  /** The key {@code autopilot.replace} is the consent, and names no node. */
+  public static RemovalGate ofAutopilot(boolean isInDoubt) {
+    return new RemovalGate(new Consent(Consent.Level.YES, Set.of()), isInDoubt, false);
   }
 
   public Verdict decide(Removal removal) {

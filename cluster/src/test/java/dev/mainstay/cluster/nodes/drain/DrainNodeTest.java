@@ -116,6 +116,38 @@ final class DrainNodeTest {
   }
 
   @Test
+  void aDeletionAlsoWaitsForThePodOfAnOperatorAndSaysWhyItDoesNotStart() {
+    hosts.answer(
+        "nodes/drain/replicas",
+        _ ->
+            new Output(
+                0,
+                calls().contains("drain")
+                    ? "changing a/Cluster/db w2.demo.internal a/db-1\n"
+                    : "ready a/Cluster/db w1.demo.internal a/db-1\n"
+                        + "ready a/DaemonSet/logs w1.demo.internal a/logs\n",
+                ""));
+    hosts.answer(
+        "nodes/data/list",
+        ran ->
+            new Output(
+                0,
+                ran.arguments().equals(List.of("pods", "a"))
+                    ? """
+                    {"items": [{"metadata": {"name": "db-1", "ownerReferences": [{"name": "db"}]}, "status": {
+                      "conditions": [{"status": "False", "reason": "ContainersNotReady"}],
+                      "containerStatuses": [{"state": {"waiting": {"reason": "ErrImagePull", "message": "no match\\nfor arm64"}}}]}}]}
+                    """
+                    : "{\"items\": []}",
+                ""));
+    assertThatThrownBy(() -> drains.beforeDeletion(W1, Duration.ZERO, reports::add))
+        .hasMessageEndingWith(
+            "nodes:\n  a/Cluster/db: db-1 is not ready: ErrImagePull (no match for arm64)");
+    // The pod has not come back, so the record stays.
+    assertThat(calls()).endsWith("drain replicas undrain replicas");
+  }
+
+  @Test
   void evictedPodsThatDoNotReturnStopTheRun() {
     observes("ready w1, ready w2", "changing w3, ready w2");
     assertThatThrownBy(() -> drains.whileDrained(W1, Duration.ZERO, reports::add, () -> {}))
