@@ -278,6 +278,7 @@ final class ProviderFaultsIT {
 
   @Test
   void aServerThatWasDeletedByHandGetsASuccessorWithANewNumber() throws Exception {
+    asksFor(user, "  id: ours\nmasters: 3");
     install();
     account.lose("m3");
     user.forget();
@@ -381,7 +382,7 @@ final class ProviderFaultsIT {
 
   @Test
   void replacingTheOnlyMasterFromANewMachineStartsNoNewCluster() throws Exception {
-    asksFor(user, "masters: 1");
+    asksFor(user, "  id: ours\nmasters: 1");
     install();
     user.forget();
     account.stop(account.vm("m1"));
