@@ -66,7 +66,7 @@ public final class CommandProvider implements Provider {
         .toList();
   }
 
-  /** A program that ignores {@code clusterId} may not show a cluster of another name. */
+  /** A program that ignores the ID may not show a cluster of another name. */
   @Override
   public List<Server> serversWithId(String cluster, String id) throws InterruptedException {
     return items(program.read("list", Map.of("cluster", cluster, "clusterId", id)), "servers")
