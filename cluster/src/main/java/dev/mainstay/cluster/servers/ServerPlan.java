@@ -1,15 +1,20 @@
 package dev.mainstay.cluster.servers;
 
+import dev.mainstay.cluster.nodes.gate.Removal;
 import dev.mainstay.cluster.providers.Offer;
 import dev.mainstay.cluster.providers.Server;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.provider.NodeGroup;
+import dev.mainstay.model.provider.NodeGroups;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -72,9 +77,22 @@ public record ServerPlan(
     }
   }
 
-  /** A plan that changes no server. */
-  public static ServerPlan keeping(List<Member> members) {
-    return new ServerPlan(members, List.of(), List.of(), List.of(), Optional.empty(), false);
+  /**
+   * What follows from the members alone, for an inventory that is in doubt: those that are {@code
+   * removed} or have lost their group are to leave.
+   */
+  public static ServerPlan ofMembers(ClusterSpec file, Inventory inventory, Set<NodeName> removed) {
+    List<Member> members = new ArrayList<>();
+    List<Departure> departures = new ArrayList<>();
+    for (Member member : inventory.members()) {
+      if (NodeGroups.isInGroup(file, member.name()) && !removed.contains(member.name())) {
+        members.add(member);
+      } else {
+        Removal removal = new Removal(member.name(), Removal.Cause.SURPLUS, true, List.of());
+        departures.add(new Departure(removal, inventory.serverOf(member), Optional.empty()));
+      }
+    }
+    return new ServerPlan(members, List.of(), departures, List.of(), Optional.empty(), false);
   }
 
   public boolean isEmpty() {

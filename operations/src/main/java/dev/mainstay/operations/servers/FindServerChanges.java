@@ -206,7 +206,7 @@ record FindServerChanges(
         this,
         inventory,
         steps,
-        ServerPlan.keeping(inventory.members()),
+        ServerPlan.ofMembers(request.file(), inventory, request.removable()),
         new RemovalGate(consent, true, false),
         mayBeLockedOut ? steps.servers().prepare(true) : List.of(),
         provided.lockouts(inventory));

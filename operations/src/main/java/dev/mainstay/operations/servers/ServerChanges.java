@@ -104,9 +104,7 @@ record ServerChanges(
     List<NodeName> members = inventory.members().stream().map(Member::name).toList();
     boolean differs =
         !request().options().replaced().isEmpty()
-            || members.stream()
-                .anyMatch(name ->
-                    request().removable().contains(name) || !NodeGroups.isInGroup(file(), name))
+            || !wanted.departures().isEmpty()
             || file().get(NodeGroups.KEY).groups().stream()
                 .anyMatch(group -> members.stream().filter(group::has).count() != group.count());
     return Optional.of(inventory.refusal()).filter(_ -> differs);
