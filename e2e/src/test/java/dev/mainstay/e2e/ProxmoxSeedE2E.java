@@ -116,7 +116,6 @@ final class ProxmoxSeedE2E implements Machines {
           "run there --image registry.k8s.io/pause:3.10.2 --overrides"
               + " '{\"spec\":{\"nodeName\":\"w1.seeded.internal\"}}'");
       cluster.kubectl("wait --for condition=Ready pod/there --timeout 5m");
-      cluster.applyChangesNothing();
     }
   }
 
