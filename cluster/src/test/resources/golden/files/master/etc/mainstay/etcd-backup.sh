@@ -459,6 +459,8 @@ own | while read -r old; do
   rm -f "$old.json"
   rm -f "$old" "$old.pki"
 done
+# The backups of former masters are kept until this one has taken a full set since it received them.
+[ -z "$oldest" ] || find $backups -path "$backups/inherited/*" -mmin +$((keep * every / 60)) -delete
 echo "$backups/$name: $(cat "$backups/$name.json")"
 try_upload "$backups/$name" "${1:-}"
 metrics 1
