@@ -237,6 +237,8 @@ final class ProviderE2E {
     }
     autopilotDoes("replace m3 with the spare m6");
     hasHealthyMasters("m1", "m2", "m6");
+    assertThat(CLUSTER.kubectl("get node m6.counted.internal -o yaml"))
+        .contains("topology.kubernetes.io/zone: c", "providerID: ", "mainstay.dev/server-id: ");
     CLUSTER.applyChangesNothing();
   }
 

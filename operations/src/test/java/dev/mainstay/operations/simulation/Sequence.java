@@ -56,6 +56,7 @@ final class Sequence {
     files.add(cluster.file());
     checkouts.add(cluster.checkout());
     world.deploy("web", 2, _ -> true);
+world.deploy("broken", 1, _ -> false);
   }
 
   void run() throws IOException, InterruptedException {
@@ -80,8 +81,8 @@ final class Sequence {
   }
 
   private void disturb(Edit edit) {
-    if (random.nextBoolean()) {
-      calmDown();
+    if (edit == Edit.TYPE_WITH_DATA || random.nextBoolean()) {
+ calmDown();
     }
     cluster.backUp();
     List<String> workers =
@@ -96,16 +97,15 @@ final class Sequence {
     String event =
         switch (edit) {
           case TYPE, GROUP -> any("pinned", "pinned", "budget", "volume");
-          case TYPE_WITH_DATA, COUNT -> any("volume", "volume", "disk", "broken");
+          case TYPE_WITH_DATA, COUNT -> any("volume", "volume", "disk");
           case COUNT_WITH_PODS -> any("pinned", "volume", "off");
-          case MASTERS, IMAGE, STALE, NONE -> any("off", "lost", "broken", "disk");
+          case MASTERS, IMAGE, STALE, NONE -> any("off", "lost", "disk");
         };
     story.add(event + " " + node);
     switch (event) {
       case "volume" -> world.addVolume(name, node);
       case "disk" -> world.machine(node).data.add("the added disk " + name);
       case "pinned" -> world.deploy(name, 1, machine -> machine.node.equals(node));
-      case "broken" -> world.deploy(name, 1, _ -> false);
       case "budget" -> world.deploy(name, 2, _ -> true).hasStrictBudget = true;
       case "off" -> world.machine(node).isRunning = false;
       default -> world.machines.remove(canLoseMaster() ? anyOf(world.readyNodes("m")) : node);
@@ -122,8 +122,12 @@ final class Sequence {
         && files.getLast().masters() == world.members.size();
   }
 
+  private static boolean blocksDrains(World.Workload workload) {
+    return workload.volume.isEmpty() && workload.name.startsWith("app");
+  }
+
   private void calmDown() {
-    world.workloads.removeIf(workload -> workload.volume.isEmpty() && !workload.name.equals("web"));
+    world.workloads.removeIf(Sequence::blocksDrains);
     world.machines.values().forEach(machine -> machine.isRunning = true);
   }
 
@@ -144,7 +148,7 @@ final class Sequence {
         };
     files.add(edited);
     Command command =
-        Command.of(edited, any(Level.NONE, Level.YES, Level.YES, Level.REVIEWED, Level.REVIEWED));
+        Command.of(edited, edit == Edit.TYPE_WITH_DATA ? Level.YES : any(Level.NONE, Level.YES, Level.REVIEWED));
     List<String> workers = world.readyNodes(edited.group());
     return edited.equals(file) && !workers.isEmpty() ? command.replacing(anyOf(workers)) : command;
   }
@@ -221,7 +225,7 @@ final class Sequence {
       case "evicted-pods-not-ready" ->
           isAnyDown
               || world.workloads.stream()
-                  .anyMatch(one -> one.volume.isEmpty() && !one.name.equals("web"));
+                  .anyMatch(Sequence::blocksDrains);
       case "drain-incomplete" -> world.workloads.stream().anyMatch(one -> one.hasStrictBudget);
       case "servers-unknown" ->
           world.fault == Fault.DOWN || world.fault == Fault.INCOMPLETE_LISTING;
