@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -55,12 +56,21 @@ public final class ApplyOperation implements Operation {
   private final ApplyRequest request;
   private final String command;
 
+  /** The nodes of groups in {@code --replace}, which a resumed run needs too. */
+  private final Set<NodeName> replacedServers;
+
   public ApplyOperation(ManagedCluster cluster, ApplyRequest request) {
     this(cluster, request, "apply");
   }
 
   /** {@code command} is the name of the run in the journal. */
   public ApplyOperation(ManagedCluster cluster, ApplyRequest request, String command) {
+    this(cluster, request, command, Set.of());
+  }
+
+  private ApplyOperation(
+      ManagedCluster cluster, ApplyRequest request, String command, Set<NodeName> replacedServers) {
+    this.replacedServers = replacedServers;
     this.cluster = cluster;
     this.request = request;
     this.command = command;
@@ -109,14 +119,12 @@ public final class ApplyOperation implements Operation {
   }
 
   ProvidedApply with(ProvidedCluster provided) {
-    return new ProvidedApply(
-        provided,
-        new Nodes(command),
-        new ServerRequest(provided.file(), request.options(), request.removable(), request.only()),
-        command);
+    ServerRequest servers =
+        new ServerRequest(provided.file(), request.options(), request.removable(), request.only());
+    return new ProvidedApply(provided, new Nodes(command, servers.replaced()), servers, command);
   }
 
-  private record Nodes(String name) implements NodeApply {
+  private record Nodes(String name, Set<NodeName> replacedServers) implements NodeApply {
     @Override
     public Preview plan(ManagedCluster cluster, ApplyChanges.Request request, boolean withDiff)
         throws InterruptedException {
@@ -127,7 +135,7 @@ public final class ApplyOperation implements Operation {
     @Override
     public void run(ManagedCluster cluster, ApplyChanges.Request request, PlanRunner runner)
         throws InterruptedException {
-      new ApplyOperation(cluster, ApplyRequest.of(request), name).run(runner);
+      new ApplyOperation(cluster, ApplyRequest.of(request), name, replacedServers).run(runner);
     }
 
     @Override
@@ -238,7 +246,10 @@ public final class ApplyOperation implements Operation {
                   name -> Message.of("%s is neither in the cluster file nor in the cluster.", name))
               .toList();
       try {
-        return locked(run, proposal(changes, request, notes), request.toJournal());
+        return locked(
+            run,
+            proposal(changes, request, notes),
+            request.alsoReplacing(replacedServers).toJournal());
       } catch (RuntimeException | InterruptedException refused) {
         run.close();
         throw refused;
@@ -300,7 +311,7 @@ public final class ApplyOperation implements Operation {
             new Proposal.Wording(
                 nothingToDo(changes, request.only()),
                 success(changes, request.only()),
-                request.command()))
+                request.alsoReplacing(replacedServers).command()))
         .using(changes.contents())
         .replacing(changes.replacedDigest(cluster.spec()));
   }

@@ -11,6 +11,7 @@ import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.SuggestedCommand;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,6 +116,15 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
             + (timeout.equals(PlanChanges.Wishes.NONE.drainTimeout())
                 ? ""
                 : " --drain-timeout " + GoDuration.text(timeout)));
+  }
+
+  /** The same with {@code nodes} in {@code --replace} instead of {@code --remove}. */
+  ApplyRequest alsoReplacing(Set<NodeName> nodes) {
+    Set<NodeName> replaced = new HashSet<>(options.replaced());
+    replaced.addAll(nodes);
+    Set<NodeName> removed = new HashSet<>(removable);
+    removed.removeAll(nodes);
+    return new ApplyRequest(options.remaining(replaced, options.rebooted()), removed, only);
   }
 
   /** What is left of this request once its nodes have been replaced and removed. */

@@ -135,6 +135,20 @@ public record Inventory(
     return servers.stream().filter(member::runsOn).findFirst();
   }
 
+  /** Release 0.2.0 has stored no server IDs, but an earlier inventory may have seen the server. */
+  Member withServerId(Member member) {
+    String serverId =
+        Stream.concat(Stream.of(member), Stream.concat(members.stream(), readyServers().stream()))
+            .filter(
+                one -> one.name().equals(member.name()) && one.hostKey().equals(member.hostKey()))
+            .map(Member::serverId)
+            .filter(known -> !known.isEmpty())
+            .findFirst()
+            .orElse("");
+    return new Member(
+        member.name(), member.address(), member.sshAddress(), member.hostKey(), serverId);
+  }
+
   /** Each server on which Kubernetes may be installed. */
   public List<Member> readyServers() {
     return servers.stream().filter(Labels::isReady).map(Member::of).toList();

@@ -89,7 +89,11 @@ public record TakeInventory(
             ? guess.byListedMaster(groups.id(), stored.clusterId())
             : guess;
     Inventory inventory =
-        Inventory.of(owner, listing, stored.members(file), groups.after(known.last()).lastNumbers())
+        Inventory.of(
+                owner,
+                listing,
+                stored.members(file).stream().map(known::withServerId).toList(),
+                groups.after(known.last()).lastNumbers())
             .running(stored.spec());
     return withRecentChanges(
         listing.doubt().isEmpty() ? verified(inventory, suspects) : inventory, stored.master());

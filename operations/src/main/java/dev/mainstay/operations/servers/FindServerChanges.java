@@ -169,7 +169,10 @@ record FindServerChanges(
     }
   }
 
-  /** Only an ordinary plan shows whether a node has finished its join. */
+  /**
+   * Only an ordinary plan shows whether a node has finished its join. Labels, taints and add-ons
+   * also decide where the evicted pods can run.
+   */
   private static boolean lacksSuccessors(ServerPlan plan, ServerChanges waiting)
       throws InterruptedException {
     if (plan.isShort()
@@ -182,12 +185,18 @@ record FindServerChanges(
             .filter(one -> one.removal().isServing())
             .map(one -> one.node().value())
             .toList();
-    Set<Reason> joins =
-        Set.of(StepReason.NODE_MISSING, StepReason.JOIN_UNFINISHED, StepReason.MASTER_NOT_FINISHED);
+    Set<Reason> first =
+        Set.of(
+            StepReason.NODE_MISSING,
+            StepReason.JOIN_UNFINISHED,
+            StepReason.MASTER_NOT_FINISHED,
+            StepReason.LABELS_DIFFER,
+            StepReason.ADDON_DIFFERS,
+            StepReason.ADDON_UNWANTED);
     try {
       return !leaving.isEmpty()
           && waiting.preview(List.of(), false).proposal().plan().steps().stream()
-              .anyMatch(step -> joins.contains(step.reason()) && !leaving.contains(step.node()));
+              .anyMatch(step -> first.contains(step.reason()) && !leaving.contains(step.node()));
     } catch (Failure _) {
       // The cause may be a node that leaves. Otherwise, the next plan fails in the same way.
       return false;

@@ -237,8 +237,9 @@ public record ProvidedApply(
         || !request.only().isEmpty()
         || !(isExpected || done.obstacle().isPresent())) {
       provided.inventory(Set.of());
-      if (runner.result().exitCode() == 0 && request.selects(ServerSteps.REPLACE)) {
-        refuse(done.held().last());
+      if (runner.result().exitCode() == 0
+          && (request.selects(ServerSteps.CREATE) || request.selects(ServerSteps.REPLACE))) {
+        refuse(done.obstacle());
       }
       return Optional.empty();
     }

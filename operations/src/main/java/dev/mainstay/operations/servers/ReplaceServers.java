@@ -99,7 +99,8 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
   private ManagedCluster target(
       Inventory inventory, Stream<Member> members, List<Departure> departures) {
     ServerRemovalFeature.Permit permit =
-        new ServerRemovalFeature.Permit(steps, departures, node -> changed(node + " has joined"));
+        new ServerRemovalFeature.Permit(
+            steps, departures, node -> changed(node + " has joined"), Optional.empty());
     return finder
         .provided()
         .cluster()

@@ -121,6 +121,7 @@ record ServerChanges(
     return inventory.state() == State.RUNNING
         && request().only().isEmpty()
         && !plan().creations().isEmpty()
+        && request().removable().stream().allMatch(inventory::knows)
         && plan().departures().stream()
             .anyMatch(one -> !isMember(one) && request().removable().contains(one.node()));
   }
@@ -190,6 +191,21 @@ record ServerChanges(
                 "deleting its server also deletes " + String.join(", ", one.removal().data()),
                 "To keep the data, move it before the node is removed."))
         .forEach(warnings::add);
+    for (Departure one : confirmed().departures()) {
+      if (isMember(one)
+          && one.server().isPresent()
+          && inventory.isDown(one.node())
+          && NodeGroups.groupOf(file(), one.node())
+              .filter(group -> group.template().isMaster())
+              .isPresent()) {
+        warnings.add(
+            Problem.warning(
+                ServerError.SERVER_IN_USE,
+                one.node().value(),
+                "this master is down, so its etcd backups are deleted with its server",
+                "To keep them, start the server first."));
+      }
+    }
     Stream.of(inventory.unproven(file()), held().last(), plan().shortage())
         .flatMap(Optional::stream)
         .forEach(failure -> warnings.add(failure.asProblem().asWarning()));
@@ -219,7 +235,13 @@ record ServerChanges(
             spec.with(ServersFeature.FINDINGS, findings(confirmed()))
                 .with(
                     ServerRemovalFeature.PERMIT,
-                    Optional.of(new Permit(steps, plan().departures(), this::refusal))));
+                    Optional.of(
+                        new Permit(
+                            steps,
+                            plan().departures(),
+                            this::refusal,
+                            creationObstacle()
+                                .filter(_ -> gate.isInDoubt() || plan().isShort())))));
   }
 
   /** Why a running node that is missing from the {@link #target} cannot be removed. */

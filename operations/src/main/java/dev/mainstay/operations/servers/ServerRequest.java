@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public record ServerRequest(
     ClusterSpec file, PlanChanges.Wishes options, Set<NodeName> removable, List<String> only) {
   /** The nodes of groups in {@code --replace}. */
-  Set<NodeName> replaced() {
+  public Set<NodeName> replaced() {
     return options.replaced().stream()
         .filter(name -> NodeGroups.isInGroup(file, name))
         .collect(Collectors.toSet());

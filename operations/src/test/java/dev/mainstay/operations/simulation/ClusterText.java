@@ -9,25 +9,41 @@ import java.util.Map;
  * @param more further lines, which may continue the key {@code provider}
  */
 record ClusterText(
-    int masters, String masterImage, String group, int workers, String type, String more) {
+    int masters,
+    String masterImage,
+    String group,
+    int workers,
+    String type,
+    String more,
+    String ofGroup,
+    String listed) {
   static ClusterText of(int masters, int workers) {
-    return new ClusterText(masters, "old", "w", workers, "small", "  id: ours");
+    return new ClusterText(masters, "old", "w", workers, "small", "  id: ours", "", "");
   }
 
   ClusterText withMasters(int count, String image) {
-    return new ClusterText(count, image, group, workers, type, more);
+    return new ClusterText(count, image, group, workers, type, more, ofGroup, listed);
   }
 
   ClusterText withWorkers(String name, int count) {
-    return new ClusterText(masters, masterImage, name, count, type, more);
+    return new ClusterText(masters, masterImage, name, count, type, more, ofGroup, listed);
   }
 
   ClusterText withType(String other) {
-    return new ClusterText(masters, masterImage, group, workers, other, more);
+    return new ClusterText(masters, masterImage, group, workers, other, more, ofGroup, listed);
   }
 
   ClusterText with(String lines) {
-    return new ClusterText(masters, masterImage, group, workers, type, lines);
+    return new ClusterText(masters, masterImage, group, workers, type, lines, ofGroup, listed);
+  }
+
+  ClusterText labeling(String label) {
+    return new ClusterText(
+        masters, masterImage, group, workers, type, more, ", labels: {" + label + "}", listed);
+  }
+
+  ClusterText listing(String entries) {
+    return new ClusterText(masters, masterImage, group, workers, type, more, ofGroup, entries);
   }
 
   Map<String, Integer> counts() {
@@ -48,13 +64,13 @@ record ClusterText(
     kubelet: {serverTLSBootstrap: false}
     dns: {managed: false}
     masters: {m: {count: %d, pool: control}}
-    workers: {%s: {count: %d}}
+    workers: {%s: {count: %d%s}%s}
     pools: {control: {machine: {type: small, image: %s}}}
     provider:
       command: provider
       machine: {type: %s, locations: [a, b, c], image: old}
     %s
     """
-        .formatted(masters, group, workers, masterImage, type, more);
+        .formatted(masters, group, workers, ofGroup, listed, masterImage, type, more);
   }
 }

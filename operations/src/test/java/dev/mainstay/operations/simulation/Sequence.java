@@ -12,8 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -56,7 +54,7 @@ final class Sequence {
     files.add(cluster.file());
     checkouts.add(cluster.checkout());
     world.deploy("web", 2, _ -> true);
-world.deploy("broken", 1, _ -> false);
+    world.deploy("broken", 1, _ -> false);
   }
 
   void run() throws IOException, InterruptedException {
@@ -82,7 +80,7 @@ world.deploy("broken", 1, _ -> false);
 
   private void disturb(Edit edit) {
     if (edit == Edit.TYPE_WITH_DATA || random.nextBoolean()) {
- calmDown();
+      calmDown();
     }
     cluster.backUp();
     List<String> workers =
@@ -148,7 +146,9 @@ world.deploy("broken", 1, _ -> false);
         };
     files.add(edited);
     Command command =
-        Command.of(edited, edit == Edit.TYPE_WITH_DATA ? Level.YES : any(Level.NONE, Level.YES, Level.REVIEWED));
+        Command.of(
+            edited,
+            edit == Edit.TYPE_WITH_DATA ? Level.YES : any(Level.NONE, Level.YES, Level.REVIEWED));
     List<String> workers = world.readyNodes(edited.group());
     return edited.equals(file) && !workers.isEmpty() ? command.replacing(anyOf(workers)) : command;
   }
@@ -178,18 +178,28 @@ world.deploy("broken", 1, _ -> false);
     return ending;
   }
 
-  /** Most requests only read, so half of the kills follow a request that removes something. */
+  /**
+   * Most requests only read, so most kills aim at a removal. Each kind ends at its first chance.
+   */
   private void killAtRandom() {
-    boolean isAimed = random.nextBoolean();
-    AtomicInteger left = new AtomicInteger(random.nextInt(isAimed ? 4 : 250));
-    AtomicReference<String> previous = new AtomicReference<>("");
+    int first = world.requests;
+    int limit = random.nextInt(random.nextBoolean() ? 250 : 2500);
+    String before =
+        any(
+            "delete",
+            "delete",
+            "steps/delete-nodes",
+            "nodes/remove/reset",
+            "nodes/remove/remove-members",
+            "label");
+    boolean isAfterEviction = random.nextBoolean();
+    List<World.Workload> running =
+        world.workloads.stream().filter(one -> !one.pods.isEmpty()).toList();
     world.killsAt =
         request ->
-            (!isAimed
-                    || previous
-                        .getAndSet(request)
-                        .matches("nodes/(drain/drain|remove/.*)|steps/(delete|apply).*|delete"))
-                && left.getAndDecrement() == 0;
+            world.requests - first > limit
+                || request.equals(before)
+                || (isAfterEviction && running.stream().anyMatch(one -> one.pods.isEmpty()));
   }
 
   private Ending run(Command command) throws InterruptedException {
@@ -223,9 +233,7 @@ world.deploy("broken", 1, _ -> false);
       case "server-in-use" ->
           isAnyDown || world.machines.values().stream().anyMatch(one -> !one.data.isEmpty());
       case "evicted-pods-not-ready" ->
-          isAnyDown
-              || world.workloads.stream()
-                  .anyMatch(Sequence::blocksDrains);
+          isAnyDown || world.workloads.stream().anyMatch(Sequence::blocksDrains);
       case "drain-incomplete" -> world.workloads.stream().anyMatch(one -> one.hasStrictBudget);
       case "servers-unknown" ->
           world.fault == Fault.DOWN || world.fault == Fault.INCOMPLETE_LISTING;

@@ -5,11 +5,17 @@ import static dev.mainstay.cluster.nodes.gate.Consent.Level.REVIEWED;
 import static dev.mainstay.cluster.nodes.gate.Consent.Level.YES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.engine.StopSignal;
+import dev.mainstay.operations.RunHistory;
+import dev.mainstay.operations.run.Approval;
+import dev.mainstay.operations.run.PlanRunner;
+import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.simulation.Checkout.Ending;
 import dev.mainstay.operations.simulation.World.Fault;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -202,6 +208,49 @@ final class ServerFaultsTest {
     cluster.checkout().run(Command.of(FILE, NONE));
     ends(Command.of(FILE, NONE), 0, "");
     assertThat(world.nodes).containsOnlyKeys("m1", "w1", "w3");
+  }
+
+  @Test
+  void aLabelInTheFileIsSetBeforeTheNextDrain() throws Exception {
+    world.deploy(
+        "web",
+        1,
+        machine -> machine.node.equals("w1") || world.node(machine.node).labels.containsKey("web"));
+    ends(Command.of(LARGE, YES), 1, "evicted-pods-not-ready");
+    ends(Command.of(LARGE.labeling("web: allowed"), YES), 0, "");
+  }
+
+  @Test
+  void theJournalOfAFailedReplacementHasItsOption() throws Exception {
+    world.deploy("web", 1, machine -> machine.node.equals("w1"));
+    ends(Command.of(FILE, NONE).replacing("w1"), 1, "evicted-pods-not-ready");
+    assertThat(new RunHistory(cluster.checkout().cluster(FILE)).list())
+        .filteredOn(run -> run.result().equals("failed"))
+        .hasSize(2)
+        .allMatch(run -> run.facts().get(PlanRunner.RESUME).contains("--replace w1"));
+  }
+
+  @Test
+  void aListedNodeStaysWhileItsSuccessorIsSoldOut() throws Exception {
+    World.Machine metal = new World.Machine();
+    metal.node = "metal";
+    metal.id = metal.type = metal.location = metal.hostKey = "other";
+    metal.address = "10.77.0.200";
+    metal.labels = Map.of();
+    world.machines.put("metal", metal);
+    ClusterText listed = FILE.listing(", metal: 10.77.0.200");
+    cluster
+        .checkout()
+        .apply(Command.of(listed, NONE))
+        .run(
+            new PlanRunner(
+                cluster.checkout().cluster(listed),
+                Approval.UNATTENDED,
+                RunObserver.NONE,
+                new StopSignal()));
+    world.fault = Fault.SOLD_OUT;
+    ends(Command.of(FILE.withWorkers("w", 3), YES).removing("metal"), 1, "server-sold-out");
+    assertThat(world.isReady("metal")).isTrue();
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.util.Set;
  * the plan did not name.
  *
  * @param isInDoubt whether the inventory of the servers is uncertain
- * @param lacksSuccessors whether a server is still to be created, or a node is still to join
+ * @param lacksSuccessors whether a server is still to be created, or a node is still to be set up
  */
 public record RemovalGate(Consent consent, boolean isInDoubt, boolean lacksSuccessors) {
   /** Everything except {@link #ALLOWED} keeps the node and its server. */

@@ -24,6 +24,10 @@ record DeleteServer(OwnServers servers, Departure departure) implements Runnable
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
     ClusterSpec spec = context.spec();
     Server server = departure.server().orElseThrow();
+    // Each plan of an upgrade across several versions has this step.
+    if (servers.provider().get(server.id()).isEmpty()) {
+      return false;
+    }
     Predicate<String> isItsNode =
         name -> spec.nodeNameOf(name).equals(Optional.of(departure.node()));
     boolean isUnused =

@@ -32,9 +32,13 @@ public final class ServerRemovalFeature implements Feature {
    * What the gate has allowed for one plan.
    *
    * @param refusal the failure if the plan would remove another running node of a group
+   * @param missingServers why a group stays below its count. No running listed node leaves then
    */
   public record Permit(
-      ServerSteps steps, List<Departure> departures, Function<NodeName, Failure> refusal) {}
+      ServerSteps steps,
+      List<Departure> departures,
+      Function<NodeName, Failure> refusal,
+      Optional<Failure> missingServers) {}
 
   /** No file can set it. */
   public static final Setting<Optional<Permit>> PERMIT =
@@ -74,7 +78,13 @@ public final class ServerRemovalFeature implements Feature {
       NodeName name = removal.node().name();
       Optional<Departure> departure =
           permit.departures().stream().filter(one -> one.node().equals(name)).findFirst();
-      if (!removal.serves() || !PlanRemovals.hasServer(plan.spec(), plan.facts(), removal)) {
+      if (!removal.serves() || removal.cause() != NodeRemoval.Cause.REMOVED) {
+        continue;
+      }
+      if (!PlanRemovals.hasServer(plan.spec(), plan.facts(), removal)) {
+        if (permit.missingServers().isPresent()) {
+          throw permit.missingServers().get();
+        }
         continue;
       }
       // The inventory was taken before the cluster lock, and may be missing this node.
