@@ -148,7 +148,11 @@ final class Sequence {
     Command command =
         Command.of(
             edited,
-            edit == Edit.TYPE_WITH_DATA ? Level.YES : any(Level.NONE, Level.YES, Level.REVIEWED));
+            switch (edit) {
+              case TYPE_WITH_DATA -> Level.YES;
+              case TYPE -> any(Level.NONE, Level.YES);
+              default -> any(Level.values());
+            });
     List<String> workers = world.readyNodes(edited.group());
     return edited.equals(file) && !workers.isEmpty() ? command.replacing(anyOf(workers)) : command;
   }
@@ -183,7 +187,7 @@ final class Sequence {
    */
   private void killAtRandom() {
     int first = world.requests;
-    int limit = random.nextInt(random.nextBoolean() ? 250 : 2500);
+    int limit = random.nextInt(any(250, 2500, 2500));
     String before =
         any(
             "delete",
@@ -192,14 +196,14 @@ final class Sequence {
             "nodes/remove/reset",
             "nodes/remove/remove-members",
             "label");
-    boolean isAfterEviction = random.nextBoolean();
+
     List<World.Workload> running =
-        world.workloads.stream().filter(one -> !one.pods.isEmpty()).toList();
+        world.workloads.stream().filter(one -> blocksDrains(one) && !one.pods.isEmpty()).toList();
     world.killsAt =
         request ->
             world.requests - first > limit
                 || request.equals(before)
-                || (isAfterEviction && running.stream().anyMatch(one -> one.pods.isEmpty()));
+                || running.stream().anyMatch(one -> one.pods.isEmpty());
   }
 
   private Ending run(Command command) throws InterruptedException {
@@ -247,6 +251,9 @@ final class Sequence {
       throws IOException, InterruptedException {
     String advice = ending.text().lines().reduce("", (_, last) -> last);
     List<MatchResult> options = ADVICE.matcher(advice).results().toList();
+    if (ending.exit() == 6 && advice.contains("apply --yes")) {
+      return attempt(Command.of(file, Level.YES));
+    }
     if (ending.exit() != 6 || options.isEmpty()) {
       return ending;
     }
