@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ServerSimulationTest {
   static LongStream seeds() {
-    long first = Long.getLong("seed", 1);
+    long first = Long.getLong("seed", 3);
     return LongStream.range(first, first + Long.getLong("sequences", 6));
   }
 
