@@ -128,6 +128,7 @@ final class ScriptsTest {
           "hosts/preflight/listen", // changes no file, as the next ones do
           "hosts/preflight/reach",
           "servers/await-address",
+          "servers/rebooted",
           "hosts/preflight/stop-listening",
           "hosts/preflight/sync-time", // writes into a file of its own, and takes it away
           "adoption/await-api",

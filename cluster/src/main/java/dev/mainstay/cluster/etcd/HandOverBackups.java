@@ -8,6 +8,8 @@ import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -61,9 +63,11 @@ public record HandOverBackups(RemoteScripts remote, NodeSpec from, NodeSpec to) 
   /** False if the file does not have the {@code digest}. */
   private boolean copy(String path, String name, long size, String digest)
       throws InterruptedException {
-    AtomicReference<Failure> unread =
+    AtomicReference<Optional<Failure>> unread =
         new AtomicReference<>(
-            RemoteScripts.failure(from, "reading " + path, new Output(1, "", "it was cut off")));
+            Optional.of(
+                RemoteScripts.failure(
+                    from, "reading " + path, new Output(1, "", "it was cut off"))));
     boolean isIntact =
         receive(
             name,
@@ -78,16 +82,16 @@ public record HandOverBackups(RemoteScripts remote, NodeSpec from, NodeSpec to) 
                     List.of(path, "optional"),
                     out,
                     DEADLINE);
-                unread.set(null);
+                unread.set(Optional.empty());
               } catch (Failure failure) {
-                unread.set(failure);
+                unread.set(Optional.of(failure));
               } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
               }
             });
-    Failure failure = unread.get();
-    if (failure != null) {
-      throw failure;
+    Optional<Failure> failure = Objects.requireNonNull(unread.get());
+    if (failure.isPresent()) {
+      throw failure.get();
     }
     return isIntact;
   }

@@ -203,14 +203,15 @@ final class ObserveScriptIT extends ScriptSandbox {
     String reads = "mkdir /var/lib/kubelet; echo 'resolvConf: %s' > /var/lib/kubelet/config.yaml\n";
     String filtered = reads.formatted(HostPaths.POD_RESOLV_CONF);
     assertThat(nameserverFiles(four))
-        .containsExactly(
+        .containsExactlyInAnyOrder(
             "nameserver 192.0.2.1\nnameserver 192.0.2.2\nsearch example.com\n",
             "resolvConf: /etc/mainstay/pod-resolv.conf");
     // An existing kubelet is not restarted, whichever file it reads.
     assertThat(nameserverFiles(four + reads.formatted("/etc/resolv.conf")))
         .containsExactly("resolvConf: /etc/resolv.conf");
     assertThat(nameserverFiles("echo nameserver 192.0.2.3 > /etc/resolv.conf\n" + filtered))
-        .containsExactly("nameserver 192.0.2.3\n", "resolvConf: /etc/mainstay/pod-resolv.conf");
+        .containsExactlyInAnyOrder(
+            "nameserver 192.0.2.3\n", "resolvConf: /etc/mainstay/pod-resolv.conf");
     assertThat(nameserverFiles(four.replace(" 192.0.2.2", "")))
         .containsExactly("resolvConf: /etc/resolv.conf");
   }

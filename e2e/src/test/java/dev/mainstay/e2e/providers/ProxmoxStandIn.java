@@ -149,11 +149,11 @@ public final class ProxmoxStandIn extends StandIn {
     if (missing.contains(host + "/" + storage) || !storages.containsKey(storage)) {
       return error(500, "storage '%s' is not available on node '%s'".formatted(storage, host));
     }
-    switch (request.method()) {
+    return switch (request.method()) {
       case "GET" -> {
         access.requireAny("/storage/" + storage, LISTING);
         String prefix = storage + ":" + request.fields().get("content") + "/";
-        return data(
+        yield data(
             Stream.concat(
                     resources.keySet().stream(),
                     Stream.of(IMAGE).filter(_ -> !missing.contains(host + "/image")))
@@ -166,13 +166,13 @@ public final class ProxmoxStandIn extends StandIn {
         resources.put(
             storage + ":iso/" + find("filename=\"(.*?)\"", request.body()),
             JSON.valueToTree(find("(?s)octet-stream\r\n\r\n(.*)\r\n--", request.body())));
-        return task("work");
+        yield task("work");
       }
       default -> {
         access.requireAny("/storage/" + storage, "Datastore.Allocate");
-        return resources.remove(path[4]) == null ? error(500, "no such volume") : task("work");
+        yield resources.remove(path[4]) == null ? error(500, "no such volume") : task("work");
       }
-    }
+    };
   }
 
   private Response create(String host, Map<String, String> fields) {

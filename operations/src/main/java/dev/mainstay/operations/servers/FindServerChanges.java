@@ -141,7 +141,12 @@ record FindServerChanges(
     Function<NodeName, Optional<NodeGroup>> groupOf =
         name -> NodeGroups.groupOf(request.file(), name);
     Set<Optional<NodeGroup>> groups =
-        blind.removals().map(Departure::node).map(groupOf).collect(Collectors.toSet());
+        blind
+            .removals()
+            .filter(one -> one.server().isPresent())
+            .map(Departure::node)
+            .map(groupOf)
+            .collect(Collectors.toSet());
     List<Server> candidates =
         inventory.servers().stream()
             .filter(server -> groups.contains(groupOf.apply(Labels.node(server))))

@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /**
@@ -24,7 +25,7 @@ import java.util.stream.Collectors;
 final class Rules {
   private final World world;
   private final List<String> violations = new ArrayList<>();
-  private final StringBuffer shown = new StringBuffer();
+  private final List<String> shown = new CopyOnWriteArrayList<>();
 
   /** By node: how many pods of each workload were ready before it was drained. */
   private final Map<String, Map<Workload, Integer>> owed = new HashMap<>();
@@ -42,7 +43,7 @@ final class Rules {
 
   void begin(Command next) {
     command = next;
-    shown.setLength(0);
+    shown.clear();
     drained.clear();
     readyAtStart = world.machines.values().stream().filter(one -> world.isReady(one.node)).toList();
     markedAtStart =
@@ -50,11 +51,11 @@ final class Rules {
   }
 
   void show(String text) {
-    shown.append(text);
+    shown.add(text);
   }
 
   String shown() {
-    return shown.toString();
+    return String.join("", shown);
   }
 
   private void require(boolean holds, String rule, String node) {

@@ -32,7 +32,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -76,7 +75,7 @@ public final class PlanRemovals {
   private final Duration patience;
   private final List<NodeRemoval> removals;
   private final Map<NodeName, Set<String>> lastOf = new LinkedHashMap<>();
-  private final Map<NodeRemoval, Set<String>> released = new IdentityHashMap<>();
+  private final Map<NodeName, Set<String>> released = new LinkedHashMap<>();
   private final Set<String> memberSteps = new LinkedHashSet<>();
 
   /**
@@ -242,7 +241,7 @@ public final class PlanRemovals {
       Set<String> steps = new HashSet<>(lastOf(removal));
       steps.addAll(releases.apply(removal.node()));
       lastOf.put(removal.node().name(), steps);
-      released.put(removal, steps);
+      released.put(removal.node().name(), steps);
     }
   }
 
@@ -257,9 +256,9 @@ public final class PlanRemovals {
   }
 
   private Set<String> released(Predicate<NodeRemoval> isIncluded) {
-    return released.entrySet().stream()
-        .filter(entry -> isDrained(entry.getKey()) && isIncluded.test(entry.getKey()))
-        .flatMap(entry -> entry.getValue().stream())
+    return removals.stream()
+        .filter(removal -> isDrained(removal) && isIncluded.test(removal))
+        .flatMap(removal -> released.getOrDefault(removal.node().name(), Set.of()).stream())
         .collect(toSet());
   }
 

@@ -124,8 +124,10 @@ final class DrainNodeTest {
                 0,
                 calls().contains("drain")
                     ? "changing a/Cluster/db w2.demo.internal a/db-1\n"
-                    : "ready a/Cluster/db w1.demo.internal a/db-1\n"
-                        + "ready a/DaemonSet/logs w1.demo.internal a/logs\n",
+                    : """
+                    ready a/Cluster/db w1.demo.internal a/db-1
+                    ready a/DaemonSet/logs w1.demo.internal a/logs
+                    """,
                 ""));
     hosts.answer(
         "nodes/data/list",
