@@ -129,6 +129,7 @@ final class ScriptsTest {
           "hosts/preflight/reach",
           "servers/await-address",
           "servers/rebooted",
+          "servers/ssh-port", // cloud-init runs it before any login
           "hosts/preflight/stop-listening",
           "hosts/preflight/sync-time", // writes into a file of its own, and takes it away
           "adoption/await-api",
