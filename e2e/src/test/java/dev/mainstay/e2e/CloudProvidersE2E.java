@@ -152,7 +152,7 @@ final class CloudProvidersE2E implements Machines {
     await().atMost(Duration.ofMinutes(1)).until(() -> account.contents().contains("w2"));
     // The approved plan does not include the repair of this change, which happens while w2 boots.
     cluster.on("m1", "mv /etc/sysctl.d/99-zz-mainstay.conf /root");
-    assertThat(first.await().err()).contains("has changed since the replacements were approved");
+    assertThat(first.await().err()).contains("has changed since its servers were planned");
     assertThat(cluster.kubectl("get nodes")).contains("w1.").doesNotContain("w2.");
     assertThat(account.contents()).contains("stray1");
 

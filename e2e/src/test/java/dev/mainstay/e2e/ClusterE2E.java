@@ -341,13 +341,14 @@ final class ClusterE2E {
   @Test
   @Order(12)
   void aConfigurationStoredByANewerVersionIsLeftAlone() {
+    // A leading digit makes any format a later one.
     String replace =
-        "-n kube-system get configmap mainstay -o json | sed 's/format\\\\\":%d/format\\\\\":%d/' |"
+        "-n kube-system get configmap mainstay -o json | sed 's/format\\\\\":%s/format\\\\\":%s/' |"
             + " kubectl --kubeconfig /etc/kubernetes/admin.conf replace -f -";
-    CLUSTER.kubectlOn("m1", replace.formatted(4, 5));
+    CLUSTER.kubectlOn("m1", replace.formatted("", "9"));
     Result refused = CLUSTER.mainstay("apply", "--yes", "-o", "json");
     String problems = CLUSTER.status().path("problems").toString();
-    CLUSTER.kubectlOn("m1", replace.formatted(5, 4));
+    CLUSTER.kubectlOn("m1", replace.formatted("9", ""));
 
     assertThat(refused.exit()).as(refused.toString()).isEqualTo(6);
     assertThat(refused.json().at("/error/code").asString(""))

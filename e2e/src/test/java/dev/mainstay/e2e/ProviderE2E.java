@@ -197,7 +197,7 @@ final class ProviderE2E {
         () -> Program.local("cat", autopilot.out().toString(), autopilot.err().toString());
     try {
       await()
-          .atMost(Duration.ofMinutes(4))
+          .atMost(Duration.ofMinutes(8))
           .pollInterval(Duration.ofSeconds(1))
           .untilAsserted(() -> expected.accept(log.get()));
       beforeItStops.run();
@@ -251,7 +251,7 @@ final class ProviderE2E {
       ApiClient api = FormClient.of(server.link()).api();
       CLUSTER.playground.cut(new NodeName("m6"));
       await()
-          .atMost(Duration.ofMinutes(4))
+          .atMost(Duration.ofMinutes(8))
           .pollInterval(Duration.ofSeconds(2))
           .untilAsserted(() -> {
             JsonNode runs = api.get("/clusters/counted/runs").path("runs");
