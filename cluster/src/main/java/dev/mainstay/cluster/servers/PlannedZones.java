@@ -31,9 +31,9 @@ public final class PlannedZones {
           .ifPresent(key ->
               placements.merge(
                   key,
-                  new Placement(server.location(), server.providerId()),
+                  new Placement(server.location(), server.providerId(), server.id()),
                   // A clone has the labels of its original, and a provider ID is immutable.
-                  (_, _) -> new Placement("", "")));
+                  (_, _) -> new Placement("", "", "")));
     }
     return Map.copyOf(placements);
   }
@@ -77,7 +77,7 @@ public final class PlannedZones {
                 masters.put(
                     name,
                     Optional.ofNullable(template.marks().labels().get(NodeMarks.ZONE))
-                        .or(new Placement(location, "")::zone))));
+                        .or(new Placement(location, "", "")::zone))));
     return MasterZones.problems(masters);
   }
 }

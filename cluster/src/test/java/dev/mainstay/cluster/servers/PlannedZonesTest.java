@@ -120,8 +120,10 @@ final class PlannedZonesTest {
   void aCloneMakesThePlacementUnknown() {
     running("a");
     Server m1 = servers.getFirst();
-    assertThat(PlannedZones.placements(servers).values()).containsExactly(new Placement("a", "m1"));
+    assertThat(PlannedZones.placements(servers).values())
+        .containsExactly(new Placement("a", "m1", m1.id()));
     servers.add(new Server("copy", "copy", m1.labels(), "t", "b", "", "", "off", "copy"));
-    assertThat(PlannedZones.placements(servers).values()).containsExactly(new Placement("", ""));
+    assertThat(PlannedZones.placements(servers).values())
+        .containsExactly(new Placement("", "", ""));
   }
 }

@@ -7,8 +7,8 @@ import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
+import dev.mainstay.model.provider.Placement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,13 +94,7 @@ public record Change(Kind kind, String node, String from, String to) {
                   spec.withNodes(
                           with(
                               spec.nodes(),
-                              dead ->
-                                  NodeGroups.groupOf(spec, spare.name())
-                                      .map(group ->
-                                          group
-                                              .node(spare.name(), NodeGroup.serverId(spare))
-                                              .at(spare.address(), spare.ssh()))
-                                      .orElseGet(() -> successor(dead, spare))))
+                              dead -> member(spec, spare).orElseGet(() -> successor(dead, spare))))
                       .withSpares(
                           spec.spares().stream().filter(other -> !other.equals(spare)).toList()))
               .orElse(spec);
@@ -118,6 +112,13 @@ public record Change(Kind kind, String node, String from, String to) {
   /** A DNS name may still resolve to the old address, so the login uses the new address. */
   private NodeSpec moved(NodeSpec machine) {
     return machine.at(new Address(to), machine.ssh().withName(Optional.empty()));
+  }
+
+  /** Empty unless a group has created the spare. A spare is stored without its server's ID. */
+  private static Optional<NodeSpec> member(ClusterSpec spec, NodeSpec spare) {
+    String serverId = Placement.of(spec, spare).map(Placement::serverId).orElse("");
+    return NodeGroups.groupOf(spec, spare.name())
+        .map(group -> group.node(spare.name(), serverId).at(spare.address(), spare.ssh()));
   }
 
   private static NodeSpec successor(NodeSpec dead, NodeSpec spare) {

@@ -51,8 +51,7 @@ public record NodeGroup(NodeSpec template, int count) {
     return node.marks().annotations().getOrDefault(SERVER_ID, "");
   }
 
-  /** The annotation that stores {@code serverId} with its node. */
-  public static NodeMarks marks(String serverId) {
+  private static NodeMarks marks(String serverId) {
     return serverId.isEmpty()
         ? NodeMarks.NONE
         : new NodeMarks(Map.of(), Map.of(SERVER_ID, serverId), Optional.empty());

@@ -10,10 +10,9 @@ import java.util.Optional;
  * What the provider reports about the server of a node. It is never stored in the cluster: while
  * the provider is down, it is unknown, and the Node keeps what it has.
  *
- * @param location may be empty
- * @param providerId may be empty
+ * <p>Each part may be empty.
  */
-public record Placement(String location, String providerId) {
+public record Placement(String location, String providerId, String serverId) {
   /** By SSH host key, because two servers can have the name of one node. No file can set it. */
   public static final Setting<Map<String, Placement>> KEY =
       Setting.of("placements of servers", Map.of());

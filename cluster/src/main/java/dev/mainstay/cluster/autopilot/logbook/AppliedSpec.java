@@ -16,7 +16,6 @@ import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.file.ClusterFileText;
 import dev.mainstay.model.file.ClusterReader;
-import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.Placement;
 import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
@@ -44,13 +43,7 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
   /** {@code logbook} with one more spare. The next apply by a person drops it. */
   public static Logbook withSpare(Logbook logbook, NodeSpec spare) {
     ClusterSpec spec = decode(logbook);
-    NodeSpec plain =
-        new NodeSpec(
-            spare.name(),
-            Role.WORKER,
-            spare.address(),
-            spare.ssh(),
-            NodeGroup.marks(NodeGroup.serverId(spare)));
+    NodeSpec plain = new NodeSpec(spare.name(), Role.WORKER, spare.address(), spare.ssh());
     return new Logbook(
         logbook.sequence(),
         new Logbook.Applied(
@@ -168,7 +161,7 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
     if (!applied.delivery().upstream().versions().equals(file.delivery().upstream().versions())) {
       throw pendingEdit("the key `upstream.versions`");
     }
-    return withLogins(Change.apply(changes, applied)).with(Placement.KEY, file.get(Placement.KEY));
+    return withLogins(Change.apply(changes, applied.with(Placement.KEY, file.get(Placement.KEY))));
   }
 
   private ClusterSpec withLogins(ClusterSpec spec) {

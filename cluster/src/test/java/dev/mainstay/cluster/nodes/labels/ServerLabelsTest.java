@@ -44,7 +44,7 @@ final class ServerLabelsTest {
   }
 
   private static ClusterSpec placed(ClusterSpec spec, String node) {
-    return spec.with(Placement.KEY, Map.of(Groups.key(node), new Placement("a", "own://1")));
+    return spec.with(Placement.KEY, Map.of(Groups.key(node), new Placement("a", "own://1", "1")));
   }
 
   private ClusterFacts facts(
@@ -127,7 +127,7 @@ final class ServerLabelsTest {
   }
 
   @Test
-  void aSuccessorFromAutopilotGetsBoth() {
+  void aSuccessorFromAutopilotGetsItsZoneAndItsIds() {
     NodeSpec dead = Fixture.node(PLAIN, "m1");
     NodeSpec spare =
         new NodeSpec(
@@ -143,17 +143,18 @@ final class ServerLabelsTest {
     ClusterFacts facts =
         Fixture.facts(
             List.of(FakeHost.of(target, "m2").facts()), Optional.of(Fixture.api(PLAIN, bundle)));
-    assertThat(changes(target, facts, "m2")).isEqualTo(ALL);
+    assertThat(changes(target, facts, "m2"))
+        .contains("label ZONE=a;", "mainstay.dev/server-id=1", "provider-id own://1;");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"Rack 1/a", "-a", "東京", "a_", "a b"})
   void anyLocationBecomesALabelValueOfItsOwn(String location) {
     for (String text : List.of(location, location.repeat(40))) {
-      String zone = new Placement(text, "").zone().orElseThrow();
+      String zone = new Placement(text, "", "").zone().orElseThrow();
       assertThat(zone)
           .matches("[A-Za-z0-9]([\\w.-]{0,61}[A-Za-z0-9])?")
-          .isNotEqualTo(new Placement(text + " ", "").zone().orElseThrow());
+          .isNotEqualTo(new Placement(text + " ", "", "").zone().orElseThrow());
     }
   }
 }
