@@ -142,6 +142,11 @@ public final class ApplyOperation implements Operation {
     public SuggestedCommand command(ApplyChanges.Request request) {
       return ApplyRequest.of(request).command();
     }
+
+    @Override
+    public Map<String, String> journal(ApplyChanges.Request request) {
+      return ApplyRequest.of(request).toJournal();
+    }
   }
 
   /** Plans for the nodes as they are given, without asking a provider. */

@@ -11,6 +11,7 @@ import dev.mainstay.operations.run.Owner;
 import dev.mainstay.operations.run.PlanRunner;
 import dev.mainstay.operations.run.RunError;
 import java.util.List;
+import java.util.Optional;
 
 /** The recorded runs of a cluster on this control machine, and resuming the last one. */
 public final class RunHistory {
@@ -49,6 +50,14 @@ public final class RunHistory {
                     RunError.RUN_NOT_FOUND,
                     "there is no run " + id,
                     Message.of("Run %s to see the recorded runs.", mainstay("runs list"))));
+  }
+
+  /** The last run, unless it has succeeded. The applies within a replacement are ignored. */
+  public Optional<Runs.Run> unfinished() {
+    return list().reversed().stream()
+        .filter(run -> !run.facts().containsKey(PlanRunner.NESTED))
+        .findFirst()
+        .filter(Runs.Run::isUnfinished);
   }
 
   /**

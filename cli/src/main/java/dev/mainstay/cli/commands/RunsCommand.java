@@ -10,6 +10,7 @@ import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -122,16 +123,18 @@ public final class RunsCommand {
     public Integer call() throws Exception {
       ManagedCluster cluster = options.cluster(session);
       RunHistory history = new RunHistory(cluster);
-      List<Runs.Run> runs = history.list();
-      if (runs.isEmpty() || !runs.getLast().isUnfinished()) {
+      Optional<Runs.Run> unfinished = history.unfinished();
+      if (unfinished.isEmpty()) {
         session
             .terminal()
             .err()
             .println(
-                runs.isEmpty() ? NONE : "The last run succeeded, so there is nothing to resume.");
+                history.list().isEmpty()
+                    ? NONE
+                    : "The last run succeeded, so there is nothing to resume.");
         return ExitCode.DONE;
       }
-      Runs.Run last = runs.getLast();
+      Runs.Run last = unfinished.get();
       Operation operation = history.resume(last);
       session.terminal().tell("Resuming run " + last.id() + " (" + last.result() + ").");
       return options.run(session, cluster, operation);

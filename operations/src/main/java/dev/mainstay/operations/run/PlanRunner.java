@@ -33,12 +33,14 @@ public final class PlanRunner {
 
   public static final String RESUME = "goOn";
   public static final String OWNER = "owner";
+  public static final String NESTED = "nested";
 
   private ManagedCluster cluster;
   private final RunObserver observer;
   private final StopSignal stop;
   private final List<PlanResult> results = new ArrayList<>();
   private Approval approval;
+  private boolean isNested;
 
   public PlanRunner(
       ManagedCluster cluster, Approval approval, RunObserver observer, StopSignal stop) {
@@ -65,6 +67,11 @@ public final class PlanRunner {
   /** Runs all later plans without asking, because the approved plan announced them. */
   public void approveRemainingPlans() {
     approval = Approval.UNATTENDED;
+  }
+
+  /** Records all later plans as parts of a step of another run, which is the one to resume. */
+  public void markAsNested() {
+    isNested = true;
   }
 
   /** Later plans are for the same cluster with other nodes. */
@@ -159,6 +166,9 @@ public final class PlanRunner {
     facts.put(RESUME, proposal.wording().resume().toString());
     facts.put(OWNER, Owner.thisProcess(cluster.clock()));
     facts.put("file", cluster.file().toAbsolutePath().normalize().toString());
+    if (isNested) {
+      facts.put(NESTED, "true");
+    }
     stop.forwardTo(locked.stop());
     try (Journal<Action> journal = cluster.runs().start(facts, cluster.clock())) {
       journal.planned(proposal.plan());

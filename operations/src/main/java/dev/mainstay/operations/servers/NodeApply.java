@@ -7,6 +7,7 @@ import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PlanRunner;
 import dev.mainstay.operations.run.Proposal;
 import java.util.List;
+import java.util.Map;
 
 /** An ordinary apply, for nodes that are known. It does not query the provider. */
 public interface NodeApply {
@@ -27,4 +28,7 @@ public interface NodeApply {
 
   /** The command that makes {@code request}. */
   SuggestedCommand command(Request request);
+
+  /** What a journal must record, so that {@code request} can be resumed. */
+  Map<String, String> journal(Request request);
 }

@@ -152,7 +152,7 @@ public record ProvidedApply(
           refuse(fresh.inventory().unproven(provided.file()));
           refuseEmptyCreation(fresh);
           Proposal proposal = fresh.creation();
-          return PreparedPlan.of(
+          return resumable(
               proposal,
               (listeners, stop) -> {
                 if (fresh.inventory().servers().isEmpty()) {
@@ -223,11 +223,16 @@ public record ProvidedApply(
         _ -> {
           Proposal proposal = now.finder().find(runner.consent()).replacement();
           return LockedPlan.withoutLock(
-              PreparedPlan.of(
+              resumable(
                   proposal,
                   (listeners, stop) -> ServerSteps.run(proposal.plan(), listeners, stop)));
         });
     return next(runner, now, !now.plan().departures().isEmpty());
+  }
+
+  private PreparedPlan resumable(Proposal proposal, PreparedPlan.Steps steps) {
+    return new PreparedPlan(
+        proposal, nodes.journal(request.whole()), PreparedPlan.of(proposal, steps).work());
   }
 
   /** The work that is left after the plan of {@code done}. */

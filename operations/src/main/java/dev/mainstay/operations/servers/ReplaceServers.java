@@ -199,6 +199,7 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
               }
             },
             stop);
+    runner.markAsNested();
     finder.nodes().run(cluster, request(), runner);
     PlanResult result = runner.result().plans().getLast();
     if (!result.isDone()) {

@@ -338,7 +338,6 @@ record ServerChanges(
       Optional<String> danger,
       String success) {
     Findings findings = findings(shown);
-    ServerRequest request = request();
     return new Proposal(
         file().with(ServersFeature.FINDINGS, findings),
         changes,
@@ -346,11 +345,6 @@ record ServerChanges(
         List.of(),
         Stream.concat(findings.summary().map(ServerPlan.Summary::text).stream(), notes).toList(),
         danger,
-        new Proposal.Wording(
-            Message.from(success),
-            finder
-                .nodes()
-                .command(
-                    new Request(request.options(), request.removable(), true, request.only()))));
+        new Proposal.Wording(Message.from(success), finder.nodes().command(request().whole())));
   }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.operations.servers;
 
+import dev.mainstay.cluster.changes.ApplyChanges.Request;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.servers.ServerSteps;
 import dev.mainstay.engine.Phase;
@@ -42,5 +43,10 @@ public record ServerRequest(
         new PlanChanges.Wishes(replaced(), options.drainTimeout(), Set.of()),
         removable.stream().filter(isLeft).collect(Collectors.toSet()),
         only);
+  }
+
+  /** All options of the command, for resuming it. */
+  Request whole() {
+    return new Request(options, removable, true, only);
   }
 }

@@ -5,7 +5,9 @@ import static dev.mainstay.cluster.nodes.gate.Consent.Level.REVIEWED;
 import static dev.mainstay.cluster.nodes.gate.Consent.Level.YES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.engine.Runs;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.RunHistory;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.PlanRunner;
@@ -228,6 +230,20 @@ final class ServerFaultsTest {
         .filteredOn(run -> run.result().equals("failed"))
         .hasSize(2)
         .allMatch(run -> run.facts().get(PlanRunner.RESUME).contains("--replace w1"));
+  }
+
+  @Test
+  void aReplacementIsResumedEvenIfItsLastApplySucceeded() throws Exception {
+    world.killsAt = request -> request.equals("list") && !world.machines.containsKey("w1");
+    assertThat(cluster.checkout().run(Command.of(FILE, NONE).replacing("w1", "w2")).wasKilled())
+        .isTrue();
+    RunHistory history = new RunHistory(cluster.checkout().cluster(FILE));
+    assertThat(history.list().getLast().result()).isEqualTo("done");
+    Runs.Run run = history.unfinished().orElseThrow();
+    assertThat(run.facts()).containsEntry("replaced", "w1 w2");
+    assertThat(history.resume(run)).isInstanceOf(ApplyOperation.class);
+    ends(Command.of(FILE, NONE).replacing("w1", "w2"), 0, "");
+    assertThat(history.unfinished()).isEmpty();
   }
 
   @Test
