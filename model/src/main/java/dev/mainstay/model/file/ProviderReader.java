@@ -6,6 +6,7 @@ import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.MachineSpec;
 import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
+import dev.mainstay.model.Spelling;
 import dev.mainstay.model.provider.LoginKeys;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -36,6 +38,16 @@ record ProviderReader(YamlFile yaml, Fields fields, References references) {
     for (String name : Key.names(ProviderKeys.SHARED)) {
       Value shared = kinds.remove(name);
       entries = shared == null ? entries : entries.with(name, shared);
+    }
+    for (String name : List.copyOf(kinds.keySet())) {
+      Optional<String> meant = Spelling.nearest(name, Key.names(ProviderKeys.SHARED));
+      if (kinds.size() > 1 && meant.isPresent()) {
+        yaml.error(
+            ClusterFileError.UNKNOWN_KEY,
+            Objects.requireNonNull(kinds.remove(name)),
+            "unknown key; did you mean \"" + meant.get() + "\"?",
+            "");
+      }
     }
     if (kinds.size() == 1) {
       kinds.forEach((kind, settings) ->

@@ -75,7 +75,8 @@ final class ProviderReaderTest {
           PROVIDER, masters: {m: {count: 1, address: 10.0.0.1}} | address
           PROVIDER, masters: 1, workers: {m9: 10.0.0.1} | needs the name m9
           provider: {command: p}, masters: 1 | needs a machine
-          provider: {command: p, alow: [], machine: {type: t, locations: a, image: i}}, masters: 1 | command and alow
+          provider: {command: p, alow: [], machine: {type: t, locations: a, image: i}}, masters: 1 | did you mean "allow"
+          provider: {command: p, proxmox: {}, machine: {type: t, locations: a, image: i}}, masters: 1 | command and proxmox
           provider: {command: p, revokedKeys: [bob], machine: {type: t, locations: a, image: i}}, masters: 1 | not an SSH public key
           provider: {command: p, sshKeys: [KEY bob], revokedKeys: [KEY], machine: {type: t, locations: a, image: i}}, masters: 1 | also in `sshKeys`
           """)
