@@ -157,8 +157,8 @@ final class MainTest {
     assertThat(run(0, "completion", "fish").out())
         .contains("complete -c mainstay -n '__mainstay_at etcd' -a backup -d 'Take a snapshot")
         .contains(
-            "complete -c mainstay -n '__mainstay_in apply' -l yes -d 'Do not ask for confirmation,"
-                + " even before deleting data'\n")
+            "complete -c mainstay -n '__mainstay_in apply' -l yes -d 'Do not ask for"
+                + " confirmation'\n")
         .contains("-l replace -x -d ")
         .doesNotContain("generate-completion");
     assertThat(run(2, "completion", "tcsh").err()).contains("bash, zsh, fish");

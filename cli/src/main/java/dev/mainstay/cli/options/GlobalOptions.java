@@ -69,7 +69,7 @@ public final class GlobalOptions {
       description = "Output format: text or json (default: text).")
   public Format format = Format.text;
 
-  @Option(names = "--yes", description = "Do not ask for confirmation, even before deleting data.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   public boolean yes;
 
   @Option(names = "--no-color", description = "Do not use colors or redraw lines.")
