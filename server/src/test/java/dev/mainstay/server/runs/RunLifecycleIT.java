@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.mainstay.cluster.providers.ProviderFailures;
 import dev.mainstay.server.Engine;
 import dev.mainstay.server.health.CheckCluster;
 import dev.mainstay.server.health.Observations;
@@ -85,6 +86,20 @@ final class RunLifecycleIT {
         .asString()
         .contains("env:PASSWORD", "cy set")
         .doesNotContain("sesame");
+  }
+
+  @Test
+  void aFailedPlanIsReportedEvenIfAnUnapprovedOneFollows() throws InterruptedException {
+    Run run = approved();
+    server.cluster.afterStep =
+        () -> {
+          server.cluster.live.put(IN_FILE, "99");
+          throw ProviderFailures.quotaReached("servers");
+        };
+    Run failed = server.execute(run);
+    assertThat(failed.state()).isEqualTo(RunState.FAILED);
+    assertThat(failed.message()).contains("a quota of the account is used up");
+    assertThat(server.cluster.executed).hasSize(1);
   }
 
   @Test

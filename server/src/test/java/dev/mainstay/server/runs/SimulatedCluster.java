@@ -156,11 +156,12 @@ final class SimulatedCluster implements RunOperations {
                 approval,
                 observer,
                 stop);
-        // Like an apply, it plans again until nothing is left.
+        // Like an apply with a provider, it plans again until nothing is left, even after a
+        // failure.
         PlanResult result;
         do {
           result = runner.run("apply", Set.of(), _ -> locked(plan()));
-        } while (result.isDone() && !result.steps().isEmpty());
+        } while (!stop.isRequested() && !result.steps().isEmpty());
         return runner.result();
       }
     };
