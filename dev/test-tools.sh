@@ -5,14 +5,14 @@ TOOLS=${XDG_CACHE_HOME:-$HOME/.cache}/mainstay
 declare -A LEFT_OUT=()
 
 # NEED FILE=PACKAGE...: the commands or files behind each need, with their Debian packages.
-DEBIAN_NEEDS='shellcheck shellcheck=shellcheck
-openssh ssh=openssh-client
+LINT_NEEDS='shellcheck shellcheck=shellcheck
+npm npm=npm'
+TEST_NEEDS='openssh ssh=openssh-client
 shells tcsh=tcsh fish=fish zsh=zsh dash=dash
 openssl openssl=openssl
 curl curl=curl
 apt apt-get=apt /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring
 qemu qemu-aarch64-static=qemu-user-static
-npm npm=npm
 node-programs pgrep=procps ip=iproute2
 root pgrep=procps ip=iproute2 socat=socat nft=nftables iptables=iptables openssl=openssl curl=curl wget=wget python3=python3'
 
@@ -84,21 +84,30 @@ find_javascript_checks() {
     npm install --silent --prefix "$TOOLS/javascript-checks" --ignore-scripts eslint@9.39.1 @eslint/js@9.39.1 typescript@5.9.3
 }
 
+# $1: needs, as in TEST_NEEDS.
 # shellcheck disable=SC2086 # words
-provide_test_tools() {
+provide_packages() {
   local need pairs missing
-  missing=$(missing_packages $DEBIAN_NEEDS)
+  missing=$(missing_packages $1)
   [ -z "$missing" ] || install_packages $missing
   while read -r need pairs; do
     missing=$(missing_packages $pairs)
     [ -z "$missing" ] || LEFT_OUT[$need]="these Debian packages are missing: $missing"
-  done <<< "$DEBIAN_NEEDS"
+  done <<< "$1"
+}
+
+provide_test_tools() {
+  provide_packages "$TEST_NEEDS"
   unshare -mnpf --mount-proc ip link set lo up 2> /dev/null || LEFT_OUT[root]="they need root with the permission to create namespaces"
   is_left_out root || find_promtool || LEFT_OUT[promtool]="promtool is missing"
-  is_left_out npm || find_javascript_checks || LEFT_OUT[npm]="npm could not install ESLint and TypeScript"
-  go list -C e2e/load -m > /dev/null 2>&1 || LEFT_OUT[go]="Go 1.26 or later is missing"
   find_postgres || LEFT_OUT[postgres]="PostgreSQL's server programs are missing"
   find_s3_server || LEFT_OUT[rclone]="rclone 1.65 or later is missing"
+}
+
+provide_lint_tools() {
+  provide_packages "$LINT_NEEDS"
+  is_left_out npm || find_javascript_checks || LEFT_OUT[npm]="npm could not install ESLint and TypeScript"
+  go list -C e2e/load -m > /dev/null 2>&1 || LEFT_OUT[go]="Go 1.26 or later is missing"
   find_site_generator || LEFT_OUT[site]="Zensical could not be installed (it needs Python 3.11)"
   has actionlint || find_go_program actionlint 1.7.12 github.com/rhysd/actionlint/cmd/actionlint || LEFT_OUT[actionlint]="actionlint is missing"
 }

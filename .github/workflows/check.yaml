@@ -18,6 +18,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/setup
       - run: sudo -E env "PATH=$PATH" ./check
+      - run: sudo -E env "PATH=$PATH" ./check lint
       - if: failure()
         run: cat .check.log
 

@@ -1,7 +1,9 @@
 # Makes sshd listen on port $1. cloud-init runs this at the first boot of a new server.
 # Needs: files
 port=$1 config=/etc/ssh/sshd_config
-! command -v semanage > /dev/null || semanage port -a -t ssh_port_t -p tcp "$port" || semanage port -m -t ssh_port_t -p tcp "$port" || true
+if command -v semanage > /dev/null; then
+  semanage port -a -t ssh_port_t -p tcp "$port" || semanage port -m -t ssh_port_t -p tcp "$port" || true
+fi
 if ! grep -qsix "Port $port" $config $config.d/*.conf; then
   ! grep -qs '^Include /etc/ssh/sshd_config.d/' $config /usr$config || config=/etc/ssh/sshd_config.d/00-mainstay-port.conf
   { echo "Port $port"; [ ! -e $config ] || cat $config; } > $config.mainstay-new
