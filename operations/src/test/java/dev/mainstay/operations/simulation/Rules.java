@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -61,6 +62,8 @@ final class Rules {
   private void require(boolean holds, String rule, String node) {
     if (!holds) {
       violations.add(rule + ": " + node);
+      // Without a quorum, the command would wait for minutes.
+      world.killsAt = _ -> true;
     }
   }
 
@@ -186,16 +189,15 @@ final class Rules {
           "successor: left cordoned",
           node);
     }
+    Predicate<Machine> isAdvised = one -> ending.text().contains("--remove " + one.node + " ");
     for (Machine gone : readyAtStart) {
-      if (!gone.data.isEmpty()
-          && gone.isMarked()
-          && !markedAtStart.contains(gone)
-          && !command.names(gone.node)) {
+      boolean hasLeft = ending.exit() == 0 && gone.isMarked() && !markedAtStart.contains(gone);
+      if (!gone.data.isEmpty() && (hasLeft || isAdvised.test(gone)) && !command.names(gone.node)) {
         readyAtStart.stream()
             .filter(kept -> kept.group().equals(gone.group()) && kept.data.isEmpty())
             .forEach(kept ->
                 require(
-                    ending.exit() != 0 || kept.isMarked(),
+                    kept.isMarked() || isAdvised.test(kept),
                     "data: an empty node was kept instead",
                     gone.node));
       }

@@ -90,7 +90,9 @@ final class Sequence {
     if (workers.isEmpty()) {
       return;
     }
-    String node = anyOf(workers);
+    String anyWorker = anyOf(workers);
+    // Without its data, the newest node would leave first.
+    String node = edit == Edit.COUNT ? workers.getLast() : anyWorker;
     String name = "app" + story.size();
     String event =
         switch (edit) {
