@@ -144,7 +144,7 @@ final class ServerLabelsTest {
         Fixture.facts(
             List.of(FakeHost.of(target, "m2").facts()), Optional.of(Fixture.api(PLAIN, bundle)));
     assertThat(changes(target, facts, "m2"))
-        .contains("label ZONE=a;", "mainstay.dev/server-id=1", "provider-id own://1;");
+        .isEqualTo("label ZONE=a; annotate mainstay.dev/server-id=1 LAST=a; provider-id own://1;");
   }
 
   @ParameterizedTest
