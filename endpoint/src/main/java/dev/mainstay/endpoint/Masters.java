@@ -41,6 +41,9 @@ final class Masters {
   private static final Duration UNKNOWN_ROUND_TRIP = Duration.ofMillis(250);
   private static final Duration LONGEST_ROUND_TRIP = Duration.ofSeconds(1);
 
+  /** The first handshakes of a JVM also load and initialize TLS, which can take seconds. */
+  private static final int COLD_CHECKS = 4;
+
   private final Map<NodeSpec, Member> members = new LinkedHashMap<>();
   private final int offset;
   private final Consumer<Change> changed;
@@ -287,7 +290,9 @@ final class Masters {
     public void late() {
       String why = "the TLS handshake did not complete within one second";
       synchronized (Masters.this) {
-        if (member.sessions.stream().noneMatch(session -> session.hasHeardSince(began))) {
+        if (number <= COLD_CHECKS && member.checked.getCount() > 0) {
+          member.why = why;
+        } else if (member.sessions.stream().noneMatch(session -> session.hasHeardSince(began))) {
           alive(false, why);
         } else if (number > member.aliveCheck) {
           ready(false, OptionalLong.empty(), why);

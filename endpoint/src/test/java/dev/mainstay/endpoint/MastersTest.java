@@ -250,6 +250,25 @@ final class MastersTest {
   }
 
   @Test
+  void theFirstHandshakesMayBeLateWithoutAMasterBeingDown() {
+    masters.check(M1, 1).late();
+    masters.check(M1, 2).late();
+    ready(3, M1);
+    assertThat(masters.states()).containsEntry(M1, MasterState.READY);
+    assertThat(changes).isEmpty();
+  }
+
+  @Test
+  void aMasterThatIsFrozenFromTheStartIsReportedWhenItReturns() {
+    for (int now = 1; now <= 5; now++) {
+      masters.check(M1, now).late();
+    }
+    ready(6, M1);
+    ready(7, M1);
+    assertThat(changes).extracting(Change::state).containsExactly(MasterState.READY);
+  }
+
+  @Test
   void readinessIsAskedForEveryOtherTimeWhileNothingChanges() {
     assertThat(masters.check(M1, 1).asksReadiness()).isTrue();
     assertThat(masters.check(M1, 2).asksReadiness()).isTrue();
