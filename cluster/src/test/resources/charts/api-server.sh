@@ -34,7 +34,7 @@ users:
       client-key-data: $(base64 -w0 ca.key)
 CONFIG
 etcd --data-dir /run/etcd --log-level error > "$3/etcd.log" 2>&1 &
-kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address 192.0.2.1 --service-cluster-ip-range 10.96.0.0/16 --allow-privileged \
+kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address 192.0.2.1 --service-cluster-ip-range 10.96.0.0/16 --allow-privileged --authorization-mode RBAC \
   --tls-cert-file ca.crt --tls-private-key-file ca.key --client-ca-file ca.crt --disable-admission-plugins StorageObjectInUseProtection \
   --service-account-issuer https://test --service-account-key-file ca.crt --service-account-signing-key-file ca.key > "$3/api.log" 2>&1 &
 until curl -sf --cacert ca.crt --cert ca.crt --key ca.key https://127.0.0.1:6443/readyz > /dev/null; do

@@ -250,6 +250,7 @@ final class ArchitectureTest {
     String[] shared =
         Stream.of(
                 "remote",
+                "api",
                 "hosts",
                 "observe",
                 "kubeadm",

@@ -60,8 +60,8 @@ final class ScriptsTest {
           "addons/local-volumes",
           "nodes/data/definitions",
           "nodes/data/list",
-          "addons/releases/read",
-          "addons/releases/list",
+          "api/read",
+          "api/write", // only on request
 
           // it must come through, whatever holds the lock
           "drill/heal",

@@ -1,40 +1,30 @@
 package dev.mainstay.cluster.outcomes;
 
-import dev.mainstay.cluster.addons.objects.ApiRequest;
-import dev.mainstay.cluster.addons.objects.ApiResponse;
-import dev.mainstay.cluster.addons.releases.ChartQueries;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.logs.LogLine;
 import dev.mainstay.cluster.logs.SecretPatterns;
 import dev.mainstay.cluster.remote.Excerpt;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /** Sends queries and dry runs through the first of {@code masters} that responds. */
 public record ApiReader(RemoteScripts remote, List<NodeSpec> masters) {
-  private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   /** The responses by request; empty if no master responds. */
   Map<ApiRequest, ApiResponse> send(List<ApiRequest> requests) throws InterruptedException {
-    for (NodeSpec master : masters) {
-      try {
-        return new ChartQueries(remote, master, DEADLINE)
-            .read(requests).stream()
-                .collect(Collectors.toMap(ApiResponse::request, Function.identity()));
-      } catch (Failure unavailable) {
-        // Another master may respond.
-      }
-    }
-    return Map.of();
+    return new KubeClient(
+            remote, masters, (master, output) -> Queries.failed("the API", master, output))
+        .tryRead(requests)
+        .byRequest();
   }
 
   /** Empty if the query fails. */

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.outcomes;
 
-import dev.mainstay.cluster.addons.objects.ApiRequest;
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.Queries;

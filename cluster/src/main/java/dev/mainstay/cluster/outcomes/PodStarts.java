@@ -4,8 +4,8 @@ import static dev.mainstay.cluster.outcomes.ApiReader.condition;
 import static dev.mainstay.cluster.outcomes.ApiReader.text;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.addons.objects.ApiRequest;
-import dev.mainstay.cluster.addons.objects.ApiResponse;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.outcomes;
 
-import dev.mainstay.cluster.addons.objects.ApiRequest;
-import dev.mainstay.cluster.addons.objects.ApiResponse;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.remote.Excerpt;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.outcomes;
 
-import dev.mainstay.cluster.addons.objects.ApiRequest;
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Problem;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.mainstay.cluster.outcomes;
 import static dev.mainstay.cluster.outcomes.ApiReader.text;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.addons.objects.ApiRequest;
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.Queries;

@@ -8,6 +8,7 @@ import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
@@ -36,7 +37,11 @@ public final class GoJson {
     return MAPPER.readValue(text.isBlank() ? "{}" : text, type);
   }
 
-  /** The same, but empty instead of an exception. */
+  public static <T> T read(JsonNode tree, Class<T> type) {
+    return MAPPER.treeToValue(tree, type);
+  }
+
+  /** Like {@link #read(String, Class)}, but empty instead of an exception. */
   public static <T> Optional<T> tryRead(String text, Class<T> type) {
     try {
       return Optional.ofNullable(read(text, type));

@@ -58,13 +58,7 @@ public final class Queries {
         if (output.isSuccess()) {
           return output.stdout();
         }
-        // standard output may contain secrets
-        reason =
-            node.label()
-                + ": "
-                + (output.stderr().isBlank()
-                    ? "exit status " + output.exit()
-                    : RemoteScripts.message(new Output(output.exit(), "", output.stderr()), 2));
+        reason = reason(node, output);
       } catch (Failure failed) {
         reason = String.valueOf(failed.getMessage());
       } catch (InterruptedException interrupted) {
@@ -72,7 +66,25 @@ public final class Queries {
         throw new CancellationException();
       }
     }
-    throw new Failure.Failed(
+    throw failed(subject, reason);
+  }
+
+  /** Standard output may contain secrets. */
+  private static String reason(NodeSpec node, Output output) {
+    return node.label()
+        + ": "
+        + (output.stderr().isBlank()
+            ? "exit status " + output.exit()
+            : RemoteScripts.message(new Output(output.exit(), "", output.stderr()), 2));
+  }
+
+  /** The failure of a query about {@code subject} that ended with {@code output}. */
+  public static Failure failed(String subject, NodeSpec node, Output output) {
+    return failed(subject, reason(node, output));
+  }
+
+  public static Failure failed(String subject, String reason) {
+    return new Failure.Failed(
         QueryError.OBSERVATION_FAILED,
         "could not check " + subject + ": " + reason,
         "Nothing was changed. Fix the cause, then run the same command again.");

@@ -3,9 +3,9 @@ package dev.mainstay.cluster.remote;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
@@ -17,7 +17,9 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -195,21 +197,22 @@ public final class RemoteScripts {
   public Output until(
       NodeSpec node, String script, Duration most, Duration pause, Consumer<Output> told)
       throws InterruptedException {
-    long giveUp = System.nanoTime() + most.toNanos();
-    while (true) {
-      Output output = tryRun(node, script, List.of(), Stdin.EMPTY, TRY);
-      if (output.isSuccess() || System.nanoTime() - giveUp >= 0) {
-        return output;
-      }
-      if (stop.endsWaits()) {
-        throw new Failure.Failed(
-            GeneralError.INTERRUPTED,
-            "the run was stopped while a check was still failing: " + message(output, 2),
-            "Run the same command again to resume.");
-      }
-      told.accept(output);
-      Thread.sleep(pause);
-    }
+    AtomicReference<Output> last = new AtomicReference<>(new Output(1, "", ""));
+    waitUpTo(most)
+        .every(pause)
+        .reporting(_ -> told.accept(Objects.requireNonNull(last.get())))
+        .until(() -> {
+          Output output = tryRun(node, script, List.of(), Stdin.EMPTY, TRY);
+          last.set(output);
+          return output.isSuccess() ? Wait.done() : Wait.pending(message(output, 2));
+        })
+        .unlessStopped();
+    return Objects.requireNonNull(last.get());
+  }
+
+  /** A wait that ends when the run is stopped. */
+  public Wait waitUpTo(Duration limit) {
+    return Wait.upTo(limit).stoppedBy(stop::endsWaits);
   }
 
   /** Whether to wait on for what somebody else must bring about is in vain. */

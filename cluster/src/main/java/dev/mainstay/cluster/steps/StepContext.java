@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.steps;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.lock.Relock;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -73,6 +74,11 @@ public record StepContext(
           new VerifyCluster(spec, facts, remote, controlPlane, observe).await(progress);
       default -> throw new IllegalArgumentException("an apply cannot run " + step.action());
     };
+  }
+
+  /** The API of a ready master. {@code doing} describes the step in the message of a failure. */
+  public KubeClient api(String doing) throws InterruptedException {
+    return KubeClient.doing(doing, remote, controlPlane.readyMaster());
   }
 
   /** The one instance of {@code type} in this run. */

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.verify;
 
 import static dev.mainstay.cluster.outcomes.ApiReader.text;
 
-import dev.mainstay.cluster.addons.objects.ApiRequest;
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.outcomes.ApiReader;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;

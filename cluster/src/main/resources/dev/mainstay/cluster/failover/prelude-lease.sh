@@ -1,5 +1,5 @@
 # For scripts that change the record on the Lease of the Node $node once, and also work without the node controller.
-# Needs: api-requests
+# Needs: api/requests
 prefix=failover.mainstay.dev
 leases=/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases
 request_timeout=10

@@ -101,7 +101,7 @@ final class CheckOutcomesTest {
                     .collect(Collectors.joining()),
                 ""));
     hosts.answer(
-        "addons/releases/read",
+        "api/read",
         ran ->
             new Output(
                 0,
@@ -184,7 +184,7 @@ final class CheckOutcomesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"outcomes/inspect", "outcomes/probe", "addons/releases/read"})
+  @ValueSource(strings = {"outcomes/inspect", "outcomes/probe", "api/read"})
   void aFailedQueryIsUnknown(String script) throws Exception {
     hosts.answer(script, new Output(1, "", "failed"));
     assertThat(problems()).singleElement().asString().matches("warning .* observation-failed");

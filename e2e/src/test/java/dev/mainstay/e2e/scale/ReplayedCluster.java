@@ -46,7 +46,7 @@ final class ReplayedCluster {
   private static final String SERVING_CERTIFICATE =
       "certificate /var/lib/kubelet/pki/kubelet-server-current.pem";
   private static final String PROBES = Scripts.script("outcomes/probe").strip();
-  private static final String API_REQUESTS = Scripts.script("addons/releases/read").strip();
+  private static final String API_REQUESTS = Scripts.script("api/read").strip();
   private static final Pattern PROBE_ID = Pattern.compile(" (\\d+),[a-z]+,");
   private static final String NOW = "@now@";
   private static final String HOSTS_FILE = "@hosts-file@";

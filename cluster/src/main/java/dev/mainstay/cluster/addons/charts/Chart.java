@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.addons.charts;
 
 import dev.mainstay.bundle.Digests;
-import dev.mainstay.cluster.addons.objects.KubeObject;
-import dev.mainstay.cluster.addons.objects.Manifests;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.Manifests;
 import dev.mainstay.cluster.remote.HostFile;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,14 +2,14 @@ package dev.mainstay.cluster.addons.charts;
 
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.cluster.addons.charts.TemplateApi.SecretAccess;
-import dev.mainstay.cluster.addons.objects.KubeObject;
-import dev.mainstay.cluster.addons.objects.Manifests;
-import dev.mainstay.cluster.addons.objects.ObjectId;
 import dev.mainstay.cluster.addons.releases.ChartError;
 import dev.mainstay.cluster.addons.releases.ClusterView;
 import dev.mainstay.cluster.addons.releases.Hooks;
 import dev.mainstay.cluster.addons.releases.Release;
 import dev.mainstay.cluster.addons.releases.ReleaseName;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.Manifests;
+import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.storage.FileErrors;

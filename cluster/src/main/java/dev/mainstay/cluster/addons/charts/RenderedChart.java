@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.addons.charts;
 
-import dev.mainstay.cluster.addons.objects.ApiKind;
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.releases.Hooks;
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.model.KubernetesVersion;
 import java.util.List;
 import java.util.Optional;

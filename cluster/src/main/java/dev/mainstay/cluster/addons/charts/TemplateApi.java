@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.mainstay.cluster.addons.objects.ApiKind;
 import dev.mainstay.cluster.addons.objects.ApiKinds;
-import dev.mainstay.cluster.addons.objects.ApiRequest;
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.releases.ClusterView;
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;

@@ -1,12 +1,12 @@
 package dev.mainstay.cluster.addons.helm;
 
-import dev.mainstay.cluster.addons.objects.ApiKind;
 import dev.mainstay.cluster.addons.objects.ApiKinds;
-import dev.mainstay.cluster.addons.objects.ApiRequest;
 import dev.mainstay.cluster.addons.objects.Drift;
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.objects.ManagedFields;
 import dev.mainstay.cluster.addons.releases.ReleaseName;
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.model.AddonSpec;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;

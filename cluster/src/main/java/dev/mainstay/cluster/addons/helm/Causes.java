@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.addons.helm;
 
-import dev.mainstay.cluster.addons.objects.KubeObject;
+import dev.mainstay.cluster.api.KubeObject;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -4,12 +4,12 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.addons.charts.LoadAddons;
 import dev.mainstay.cluster.addons.objects.ApiKinds;
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.objects.LiveObjects;
 import dev.mainstay.cluster.addons.releases.ChartError;
 import dev.mainstay.cluster.addons.releases.ChartQueries;
 import dev.mainstay.cluster.addons.releases.Release;
 import dev.mainstay.cluster.addons.releases.ReleaseName;
+import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.RemoteScripts;

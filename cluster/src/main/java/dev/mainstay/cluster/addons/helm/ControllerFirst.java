@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.addons.helm;
 
-import dev.mainstay.cluster.addons.objects.KubeObject;
+import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;

@@ -1,16 +1,16 @@
 package dev.mainstay.cluster.addons.helm;
 
 import dev.mainstay.cluster.addons.objects.ApiKinds;
-import dev.mainstay.cluster.addons.objects.ApiRequest;
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.objects.LiveObjects;
-import dev.mainstay.cluster.addons.objects.Manifests;
 import dev.mainstay.cluster.addons.objects.ObjectChange;
 import dev.mainstay.cluster.addons.objects.ObjectChange.Effect;
-import dev.mainstay.cluster.addons.objects.ObjectId;
 import dev.mainstay.cluster.addons.releases.ChartError;
 import dev.mainstay.cluster.addons.releases.KeptObjects;
 import dev.mainstay.cluster.addons.releases.ReleaseName;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.Manifests;
+import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.model.Problem;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -3,11 +3,11 @@ package dev.mainstay.cluster.addons.helm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.cluster.addons.objects.HiddenValues;
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.releases.ChartError;
 import dev.mainstay.cluster.addons.releases.ChartQueries;
 import dev.mainstay.cluster.addons.releases.HelmOutput;
 import dev.mainstay.cluster.addons.releases.ReleaseName;
+import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;

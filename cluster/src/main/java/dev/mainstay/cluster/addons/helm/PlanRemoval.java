@@ -1,10 +1,10 @@
 package dev.mainstay.cluster.addons.helm;
 
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.objects.ObjectChange;
 import dev.mainstay.cluster.addons.releases.ClusterView;
 import dev.mainstay.cluster.addons.releases.Hooks;
 import dev.mainstay.cluster.addons.releases.Release;
+import dev.mainstay.cluster.api.KubeObject;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;

@@ -2,15 +2,15 @@ package dev.mainstay.cluster.addons.helm;
 
 import dev.mainstay.cluster.addons.charts.RenderedChart;
 import dev.mainstay.cluster.addons.charts.WantedRelease;
-import dev.mainstay.cluster.addons.objects.ApiKind;
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.objects.LiveObjects;
 import dev.mainstay.cluster.addons.objects.ObjectChange;
 import dev.mainstay.cluster.addons.objects.ObjectChange.Effect;
-import dev.mainstay.cluster.addons.objects.ObjectId;
 import dev.mainstay.cluster.addons.releases.ChartError;
 import dev.mainstay.cluster.addons.releases.ClusterView;
 import dev.mainstay.cluster.addons.releases.Revision;
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Problem;
 import java.util.ArrayList;

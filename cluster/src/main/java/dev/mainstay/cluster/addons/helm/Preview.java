@@ -1,17 +1,17 @@
 package dev.mainstay.cluster.addons.helm;
 
 import dev.mainstay.cluster.addons.objects.ApiKinds;
-import dev.mainstay.cluster.addons.objects.ApiRequest;
-import dev.mainstay.cluster.addons.objects.ApiResponse;
 import dev.mainstay.cluster.addons.objects.Drift;
 import dev.mainstay.cluster.addons.objects.DroppedFields;
 import dev.mainstay.cluster.addons.objects.FieldChange;
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.objects.LiveObjects;
 import dev.mainstay.cluster.addons.objects.ObjectChange;
-import dev.mainstay.cluster.addons.objects.ObjectId;
 import dev.mainstay.cluster.addons.objects.PreservedFields;
 import dev.mainstay.cluster.addons.releases.ClusterView;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.model.AddonSpec;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package dev.mainstay.cluster.addons.helm;
 
-import dev.mainstay.cluster.addons.objects.ApiResponse;
 import dev.mainstay.cluster.addons.objects.HiddenValues;
-import dev.mainstay.cluster.addons.objects.ObjectId;
 import dev.mainstay.cluster.addons.releases.ChartError;
 import dev.mainstay.cluster.addons.releases.KeptObjects;
+import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Problem;

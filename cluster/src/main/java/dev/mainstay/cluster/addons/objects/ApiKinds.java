@@ -1,5 +1,9 @@
 package dev.mainstay.cluster.addons.objects;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.cluster.remote.Scripts;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.addons.objects;
 
+import dev.mainstay.cluster.api.KubeObject;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;

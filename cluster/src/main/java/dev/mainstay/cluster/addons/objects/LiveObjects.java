@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.addons.objects;
 
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.model.Failure;
 import java.util.Map;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.addons.objects;
 
+import dev.mainstay.cluster.api.KubeObject;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;

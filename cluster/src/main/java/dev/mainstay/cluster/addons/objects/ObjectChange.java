@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.addons.objects;
 
+import dev.mainstay.cluster.api.ObjectId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

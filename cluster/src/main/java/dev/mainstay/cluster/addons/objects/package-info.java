@@ -1,6 +1,6 @@
 /**
- * Kubernetes objects as data: parses manifests, describes API requests and compares objects. It
- * knows nothing about Helm or add-ons.
+ * Compares the manifests of Kubernetes objects with their live form. It knows nothing about Helm or
+ * add-ons.
  */
 @NullMarked
 package dev.mainstay.cluster.addons.objects;

@@ -2,21 +2,18 @@ package dev.mainstay.cluster.addons.releases;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.addons.objects.ApiKind;
 import dev.mainstay.cluster.addons.objects.ApiKinds;
-import dev.mainstay.cluster.addons.objects.ApiRequest;
-import dev.mainstay.cluster.addons.objects.ApiResponse;
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.objects.LiveObjects;
-import dev.mainstay.cluster.addons.objects.ObjectId;
-import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.KubeClient;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.Secret;
-import dev.mainstay.ssh.Stdin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,13 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.MissingNode;
 
 /** Reaches the Kubernetes API through one master. A query that fails never yields a result. */
 public final class ChartQueries {
@@ -42,24 +34,35 @@ public final class ChartQueries {
    */
   private static final int LIST_THRESHOLD = 4;
 
-  private final RemoteScripts remote;
+  private static final ApiRequest RELEASES =
+      ApiRequest.get(Revision.SECRETS.path(""))
+          .with("labelSelector", "owner=helm,mainstay.dev/addon=true,status!=superseded");
+
   private final NodeSpec master;
-  private final Duration deadline;
+  private final KubeClient api;
 
   public ChartQueries(RemoteScripts remote, NodeSpec master) {
-    this(remote, master, Duration.ofMinutes(5));
+    this(remote, master, Duration.ofMinutes(1));
   }
 
-  /** {@code deadline} applies to each batch of requests. */
-  public ChartQueries(RemoteScripts remote, NodeSpec master, Duration deadline) {
-    this.deadline = deadline;
-    this.remote = remote;
+  /** {@code timeout} applies to each request. */
+  public ChartQueries(RemoteScripts remote, NodeSpec master, Duration timeout) {
     this.master = master;
+    this.api =
+        new KubeClient(
+                remote,
+                List.of(master),
+                (_, output) ->
+                    failed(
+                        output.stderr().isBlank()
+                            ? "exit status " + output.exit()
+                            : RemoteScripts.message(output, 3)))
+            .within(timeout);
   }
 
   /** The releases that Mainstay installed. */
   public List<Release> releases() throws InterruptedException {
-    JsonNode list = json(check(remote.look(master, "addons/releases/list", List.of(), deadline)));
+    JsonNode list = get(RELEASES);
     if (!list.has("items")) {
       throw failed("the list of Helm releases is incomplete");
     }
@@ -189,79 +192,13 @@ public final class ChartQueries {
 
   /** Sends queries and dry runs. Returns their responses in the same order. */
   public List<ApiResponse> read(List<ApiRequest> requests) throws InterruptedException {
-    return send(
-        requests,
-        (digest, input) ->
-            remote.look(master, "addons/releases/read", List.of(digest), input, deadline));
+    return api.read(requests);
   }
 
   /** Sends requests under the master's step lock, for which it waits up to {@code timeout}. */
   public List<ApiResponse> write(List<ApiRequest> requests, Duration timeout)
       throws InterruptedException {
-    return send(
-        requests,
-        (digest, input) ->
-            remote.tryRun(
-                master,
-                "addons/releases/write",
-                List.of(digest, String.valueOf(timeout.toSeconds())),
-                input,
-                deadline.plus(timeout)));
-  }
-
-  private interface Script {
-    Output run(String digest, Stdin input) throws InterruptedException;
-  }
-
-  private List<ApiResponse> send(List<ApiRequest> requests, Script script)
-      throws InterruptedException {
-    if (requests.isEmpty()) {
-      return List.of();
-    }
-    // The digest of the input is on a command line, and must not allow guessing a secret.
-    String input =
-        requests.stream()
-            .map(request ->
-                String.join(
-                    "\t", request.method(), request.path(), request.header(), request.body()))
-            .collect(Collectors.joining("\n", UUID.randomUUID() + "\n", "\n"));
-    String output = check(script.run(HostFile.sha256(input), Stdin.of(Secret.of(input))));
-    List<ApiResponse> responses = new ArrayList<>();
-    StringBuilder body = new StringBuilder();
-    for (String line : output.split("\n", -1)) {
-      if (line.startsWith("--") && line.matches("--\\d{3}") && responses.size() < requests.size()) {
-        responses.add(
-            new ApiResponse(
-                requests.get(responses.size()),
-                Integer.parseInt(line.substring(2)),
-                json(body.toString())));
-        body.setLength(0);
-      } else {
-        body.append(line);
-      }
-    }
-    if (responses.size() < requests.size()) {
-      throw failed("the responses of the API server are incomplete");
-    }
-    return responses;
-  }
-
-  private static JsonNode json(String text) {
-    try {
-      return JsonMapper.shared().readTree(text);
-    } catch (JacksonException notJson) {
-      return MissingNode.getInstance();
-    }
-  }
-
-  /** A failure never quotes standard output, which contains Secrets. */
-  private String check(Output output) {
-    if (!output.isSuccess()) {
-      throw failed(
-          RemoteScripts.message(
-              new Output(output.exit(), "exit status " + output.exit(), output.stderr()), 3));
-    }
-    return output.stdout();
+    return api.writeWhenIdle(requests, timeout);
   }
 
   private Failure failed(String why) {

@@ -1,11 +1,11 @@
 package dev.mainstay.cluster.addons.releases;
 
-import dev.mainstay.cluster.addons.objects.ApiKind;
 import dev.mainstay.cluster.addons.objects.ApiKinds;
-import dev.mainstay.cluster.addons.objects.ApiRequest;
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.objects.LiveObjects;
-import dev.mainstay.cluster.addons.objects.ObjectId;
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.model.KubernetesVersion;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package dev.mainstay.cluster.addons.releases;
 
 import dev.mainstay.cluster.addons.objects.Drift;
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.objects.LiveObjects;
 import dev.mainstay.cluster.addons.objects.ObjectChange;
 import dev.mainstay.cluster.addons.objects.ObjectChange.Effect;
-import dev.mainstay.cluster.addons.objects.ObjectId;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.ObjectId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.addons.releases;
 
-import dev.mainstay.cluster.addons.objects.KubeObject;
-import dev.mainstay.cluster.addons.objects.ObjectId;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.ObjectId;
 import java.util.Set;
 
 /** The objects that Mainstay never deletes, because users' data would be deleted with them. */

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.addons.releases;
 
-import dev.mainstay.cluster.addons.objects.KubeObject;
+import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Failure;
 import java.util.Optional;

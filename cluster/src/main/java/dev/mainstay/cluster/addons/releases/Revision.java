@@ -1,10 +1,10 @@
 package dev.mainstay.cluster.addons.releases;
 
-import dev.mainstay.cluster.addons.objects.ApiKind;
-import dev.mainstay.cluster.addons.objects.ApiRequest;
-import dev.mainstay.cluster.addons.objects.KubeObject;
-import dev.mainstay.cluster.addons.objects.Manifests;
-import dev.mainstay.cluster.addons.objects.ObjectId;
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.Manifests;
+import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.Failure;
 import java.io.ByteArrayInputStream;

@@ -3,10 +3,10 @@ package dev.mainstay.cluster.addons.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.addons.objects.FieldChange;
-import dev.mainstay.cluster.addons.objects.KubeObject;
-import dev.mainstay.cluster.addons.objects.Manifests;
-import dev.mainstay.cluster.addons.objects.ObjectId;
 import dev.mainstay.cluster.addons.releases.ReleaseName;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.Manifests;
+import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.model.Failure;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.bundle.addons.AddonSupply;
-import dev.mainstay.cluster.addons.objects.ApiKind;
 import dev.mainstay.cluster.addons.objects.Drift;
 import dev.mainstay.cluster.addons.objects.FieldChange;
-import dev.mainstay.cluster.addons.objects.KubeObject;
 import dev.mainstay.cluster.addons.objects.ObjectChange;
-import dev.mainstay.cluster.addons.objects.ObjectId;
 import dev.mainstay.cluster.addons.releases.ChartQueries;
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.ObjectId;
+import dev.mainstay.cluster.fixture.ApiServer;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.KubernetesVersion;

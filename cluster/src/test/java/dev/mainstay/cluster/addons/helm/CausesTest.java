@@ -2,8 +2,8 @@ package dev.mainstay.cluster.addons.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.cluster.addons.objects.KubeObject;
-import dev.mainstay.cluster.addons.objects.Manifests;
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.Manifests;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

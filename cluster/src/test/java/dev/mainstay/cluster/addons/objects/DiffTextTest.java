@@ -2,6 +2,8 @@ package dev.mainstay.cluster.addons.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.Manifests;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,6 +3,8 @@ package dev.mainstay.cluster.addons.objects;
 import static dev.mainstay.cluster.addons.objects.DiffTextTest.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.Manifests;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.addons.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.api.ObjectId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

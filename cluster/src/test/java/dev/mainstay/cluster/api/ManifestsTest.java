@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.addons.objects;
+package dev.mainstay.cluster.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

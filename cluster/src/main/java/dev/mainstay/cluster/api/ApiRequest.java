@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.addons.objects;
+package dev.mainstay.cluster.api;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

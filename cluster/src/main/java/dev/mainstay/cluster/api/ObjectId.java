@@ -1,11 +1,11 @@
-package dev.mainstay.cluster.addons.objects;
+package dev.mainstay.cluster.api;
 
 /**
  * Identifies a Kubernetes object in any API version.
  *
  * @param group empty for the core group
  * @param namespace a manifest does not say whether its kind is namespaced, so an object without a
- *     namespace has the default namespace of its manifests, until {@link ApiKinds#scoped} removes
+ *     namespace has the default namespace of its manifests, until {@code ApiKinds.scoped} removes
  *     it
  */
 public record ObjectId(String group, String kind, String namespace, String name) {

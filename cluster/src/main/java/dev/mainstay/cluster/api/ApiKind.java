@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.addons.objects;
+package dev.mainstay.cluster.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -35,7 +35,7 @@ public record ApiKind(String apiVersion, String kind, String plural, boolean isN
     return groupOf(apiVersion);
   }
 
-  static String groupOf(String apiVersion) {
+  public static String groupOf(String apiVersion) {
     return apiVersion.substring(0, Math.max(0, apiVersion.indexOf('/')));
   }
 

@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.addons.objects;
+package dev.mainstay.cluster.api;
 
 import java.util.ArrayList;
 import java.util.Collection;

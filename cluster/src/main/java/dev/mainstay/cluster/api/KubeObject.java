@@ -1,4 +1,4 @@
-package dev.mainstay.cluster.addons.objects;
+package dev.mainstay.cluster.api;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

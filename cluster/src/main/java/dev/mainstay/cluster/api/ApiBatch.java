@@ -1,0 +1,53 @@
+package dev.mainstay.cluster.api;
+
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.Stdin;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** Requests as the scripts of this package read them, and the parser of their responses. */
+public final class ApiBatch {
+  private final List<ApiRequest> requests;
+  private final String input;
+
+  public ApiBatch(List<ApiRequest> requests) {
+    this.requests = List.copyOf(requests);
+    // The digest of the input is on a command line, and must not allow guessing a secret.
+    this.input =
+        requests.stream()
+            .map(one -> String.join("\t", one.method(), one.path(), one.header(), one.body()))
+            .collect(Collectors.joining("\n", UUID.randomUUID() + "\n", "\n"));
+  }
+
+  /** The first argument of the script. */
+  public String digest() {
+    return HostFile.sha256(input);
+  }
+
+  public Stdin input() {
+    return Stdin.of(Secret.of(input));
+  }
+
+  /** The responses in the order of the requests; empty if {@code output} is truncated. */
+  public Optional<List<ApiResponse>> responses(String output) {
+    List<ApiResponse> responses = new ArrayList<>();
+    List<String> body = new ArrayList<>();
+    for (String line : output.split("\n", -1)) {
+      if (line.startsWith("--") && line.matches("--\\d{3}") && responses.size() < requests.size()) {
+        responses.add(
+            ApiResponse.of(
+                requests.get(responses.size()),
+                Integer.parseInt(line.substring(2)),
+                String.join("\n", body)));
+        body.clear();
+      } else {
+        body.add(line.startsWith("----") ? line.substring(2) : line);
+      }
+    }
+    return Optional.of(responses).filter(all -> all.size() == requests.size());
+  }
+}

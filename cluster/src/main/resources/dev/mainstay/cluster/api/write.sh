@@ -1,0 +1,6 @@
+# Sends the requests on standard input to the API server, in order. $2: the timeout of each one in seconds.
+# With $3, it first waits that many seconds for the step lock, which the Helm of an interrupted run may hold.
+# Needs: api/requests step-lock
+take_input "$1"
+[ -z "${3:-}" ] || one_at_a_time "$3"
+send_requests "$2"

@@ -1,0 +1,129 @@
+package dev.mainstay.cluster.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.cluster.fixture.ApiServer;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.ssh.Output;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The client against a real API server. */
+final class KubeClientE2E {
+  private static final String MAPS = "/api/v1/namespaces/default/configmaps";
+  private static final String TOOLS = "/usr/local/lib/mainstay/tools/libexec/curl";
+  private static ApiServer server;
+
+  private final KubeClient api =
+      KubeClient.checking("the test", new RemoteScripts(server), List.of(server.node()));
+
+  @BeforeAll
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  static void start(@TempDir Path logs) throws Exception {
+    server = new ApiServer(logs);
+    server.shell("kubectl create configmap present --from-literal=key=välue");
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  @AfterEach
+  void stopInterfering() {
+    server.interference = UnaryOperator.identity();
+  }
+
+  private static ApiRequest create(String name) {
+    return ApiRequest.send(
+        "POST",
+        MAPS,
+        new ApiKind("v1", "ConfigMap", "configmaps", true).named("default", name).tree());
+  }
+
+  private void readsEachStatus() throws InterruptedException {
+    List<ApiResponse> responses =
+        api.read(
+            Stream.of(MAPS + "/absent", MAPS + "/present", "/livez/ping")
+                .map(ApiRequest::get)
+                .toList());
+    assertThat(responses).extracting(ApiResponse::status).containsExactly(404, 200, 200);
+    assertThat(responses.get(1).body().at("/data/key").asString()).isEqualTo("välue");
+    assertThat(responses.get(2).text()).isEqualTo("ok");
+  }
+
+  @Test
+  void eachResponseHasItsOwnStatus() throws Exception {
+    readsEachStatus();
+    assertThat(api.find(ApiRequest.get(MAPS + "/absent"))).isEmpty();
+    assertThatThrownBy(() -> api.get(ApiRequest.get(MAPS + "/absent")))
+        .hasMessageContainingAll("could not check the test", "HTTP 404");
+  }
+
+  @Test
+  void aForbiddenObjectIsNotAMissingOne() {
+    ApiRequest forbidden = new ApiRequest("GET", MAPS + "/absent", "Impersonate-User: nobody", "");
+    assertThatThrownBy(() -> api.find(forbidden)).hasMessageContaining("HTTP 403");
+  }
+
+  @Test
+  void manyResponsesKeepTheOrderOfTheirRequests() throws Exception {
+    List<ApiRequest> requests =
+        IntStream.range(0, 130).mapToObj(number -> ApiRequest.get(MAPS + "/n" + number)).toList();
+    assertThat(api.read(requests))
+        .extracting(response -> MAPS + "/" + response.body().at("/details/name").asString())
+        .isEqualTo(requests.stream().map(ApiRequest::path).toList());
+  }
+
+  @Test
+  void writesAreSentInOrder() throws Exception {
+    assertThat(api.write(List.of(create("twice"), create("twice"))))
+        .extracting(ApiResponse::status)
+        .containsExactly(201, 409);
+    assertThatThrownBy(() -> api.change(List.of(create("twice"))))
+        .hasMessageContaining("already exists");
+  }
+
+  @Test
+  void aRequestThatTimesOutLeavesTheOthersTheirResponses() throws Exception {
+    assertThat(
+            api.within(Duration.ofSeconds(1))
+                .read(
+                    List.of(ApiRequest.get(MAPS + "?watch=1"), ApiRequest.get(MAPS + "/present"))))
+        .extracting(ApiResponse::status)
+        .containsExactly(0, 200);
+  }
+
+  @Test
+  void aTruncatedOutputIsNoResponse() throws Exception {
+    server.interference = output -> new Output(0, output.stdout().substring(0, 30), "");
+    ApiRequest request = ApiRequest.get(MAPS + "/present");
+    assertThatThrownBy(() -> api.find(request)).hasMessageContaining("incomplete");
+    assertThat(api.tryRead(List.of(request)).to(request).isNotFound()).isFalse();
+  }
+
+  @Test
+  void readsWorkWithoutTheHostToolsAndWithoutAnyCurl() throws Exception {
+    server.shell("mv %1$s %1$s.away".formatted(TOOLS));
+    try {
+      readsEachStatus();
+      server.shell(
+          "printf '#!/bin/sh\\nexit 127\\n' > /usr/local/bin/curl; chmod +x /usr/local/bin/curl");
+      readsEachStatus();
+    } finally {
+      server.shell("mv %1$s.away %1$s; rm -f /usr/local/bin/curl".formatted(TOOLS));
+    }
+  }
+}
