@@ -12,6 +12,7 @@ import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.MeasureEndpoints;
 import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.cluster.status.WatchProxies;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeSpec;
@@ -22,6 +23,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -58,16 +60,21 @@ public final class StatusOperation {
       ShowStatus show = new ShowStatus(hosts, cluster.clock());
       try (MeasureEndpoints measure = new MeasureEndpoints(spec, hosts)) {
         // a longer first timeout keeps a slow host from being reported as down and then up again
-        for (Duration timeout = TIMEOUT; true; timeout = WATCH_TIMEOUT) {
-          measure.begin();
-          ClusterStatus status = show.show(spec, timeout);
-          Map<String, Duration> latencies = new LinkedHashMap<>();
-          measure.take(WATCH_TIMEOUT).forEach((node, time) -> latencies.put(node.value(), time));
-          if (!wantsMore.test(new Sample(status, latencies, cluster.clock().instant()))) {
-            return status;
-          }
-          Thread.sleep(PAUSE);
-        }
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        Wait.Check<ClusterStatus> sample =
+            () -> {
+              measure.begin();
+              ClusterStatus status =
+                  show.show(spec, isFirst.getAndSet(false) ? TIMEOUT : WATCH_TIMEOUT);
+              Map<String, Duration> latencies = new LinkedHashMap<>();
+              measure
+                  .take(WATCH_TIMEOUT)
+                  .forEach((node, time) -> latencies.put(node.value(), time));
+              return wantsMore.test(new Sample(status, latencies, cluster.clock().instant()))
+                  ? Wait.pending("")
+                  : Wait.done(status);
+            };
+        return Wait.forever().every(PAUSE).until(sample).value().orElseThrow();
       }
     }
   }

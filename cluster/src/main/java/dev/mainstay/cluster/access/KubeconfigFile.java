@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.access;
 
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
@@ -293,22 +294,28 @@ public final class KubeconfigFile {
   }
 
   /** kubectl's lock is a file that must not be there yet (client-go, tools/clientcmd). */
-  private Path lock() throws IOException, InterruptedException {
+  private Path lock() throws InterruptedException {
     Path lock = file.resolveSibling(file.getFileName() + ".lock");
-    long deadline = System.nanoTime() + LOCKED.toNanos();
-    while (true) {
-      try {
-        return Files.createFile(lock, FileModes.of(lock, MODE));
-      } catch (FileAlreadyExistsException held) {
-        if (System.nanoTime() > deadline) {
-          throw new Failure.Failed(
-              AccessError.KUBECONFIG_LOCKED,
-              "%s has been locked by another program for %d s: %s exists"
-                  .formatted(file, LOCKED.toSeconds(), lock),
-              "If no other program is writing the kubeconfig, delete the lock file.");
-        }
-        Thread.sleep(Duration.ofMillis(20));
-      }
+    Wait.upTo(LOCKED)
+        .every(Duration.ofMillis(20))
+        .untilTrue(() -> tryCreate(lock))
+        .orThrow(_ ->
+            new Failure.Failed(
+                AccessError.KUBECONFIG_LOCKED,
+                "%s has been locked by another program for %d s: %s exists"
+                    .formatted(file, LOCKED.toSeconds(), lock),
+                "If no other program is writing the kubeconfig, delete the lock file."));
+    return lock;
+  }
+
+  private boolean tryCreate(Path lock) {
+    try {
+      Files.createFile(lock, FileModes.of(lock, MODE));
+      return true;
+    } catch (FileAlreadyExistsException held) {
+      return false;
+    } catch (IOException broken) {
+      throw cannot("write", broken);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.drill;
 
 import dev.mainstay.endpoint.Route;
 import dev.mainstay.endpoint.Tunnel;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.NodeSpec;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -12,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -61,15 +63,21 @@ final class Beacon implements AutoCloseable {
   }
 
   private void run() {
-    for (long number = 1; !closed; number++) {
-      long beat = number;
-      // a write that was on its way to a leader that died is waited for in vain: the next is not
-      threads.execute(() -> tryBeat(beat));
-      try {
-        Thread.sleep(PERIOD);
-      } catch (InterruptedException stopped) {
-        return;
-      }
+    AtomicLong number = new AtomicLong();
+    try {
+      Wait.forever()
+          .every(PERIOD)
+          .untilTrue(() -> {
+            if (closed) {
+              return true;
+            }
+            long beat = number.incrementAndGet();
+            // A write to a failed leader may hang, so the next one does not wait for it.
+            threads.execute(() -> tryBeat(beat));
+            return false;
+          });
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -13,6 +13,7 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
@@ -250,14 +251,7 @@ final class DrillTurn {
 
   /** Returns whether {@code until} came true before the time was over. */
   private boolean await(Duration most, BooleanSupplier until) throws InterruptedException {
-    Duration end = its.stopwatch().now().plus(most);
-    while (!until.getAsBoolean()) {
-      if (its.stopwatch().now().compareTo(end) >= 0) {
-        return false;
-      }
-      Thread.sleep(LOOK);
-    }
-    return true;
+    return Wait.upTo(most).every(LOOK).on(its.stopwatch()).untilTrue(until::getAsBoolean).isDone();
   }
 
   private void breaks(Failure failure, Commentary commentary) {

@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
@@ -111,29 +112,34 @@ public final class FaultInjection {
       return;
     }
     Duration due = armed.get().plus(timer()).plus(TIMERS_WORK);
-    while (true) {
-      try {
-        run(
-            hosts.login(target),
-            new RemoteCommand(Scripts.script("drill/heal"), List.of(), Stdin.EMPTY, SHORT),
-            new Word("healed", healed),
-            "reverting the fault");
-        // a timer that came first says nothing to us
-        tellOnce(healed);
-        return;
-      } catch (Failure lost) {
-        if (stopwatch.now().compareTo(due) > 0) {
-          throw new Failure.Failed(
-              DrillError.FAULT_NOT_REVERTED,
-              "%s: the fault %s could not be reverted from the control machine: %s"
-                  .formatted(target.name(), request.fault(), lost.getMessage()),
-              Message.of(
-                  "A timer on the host keeps trying to revert it (see `systemctl list-timers"
-                      + " mainstay-drill-heal.timer`). Run %s to see when the node is healthy.",
-                  mainstay("status")));
-        }
-        Thread.sleep(pause);
-      }
+    // A stop must not leave the fault in place.
+    Wait.upTo(due.minus(stopwatch.now()))
+        .every(pause)
+        .on(stopwatch)
+        .until(this::tryHeal)
+        .orThrow(why ->
+            new Failure.Failed(
+                DrillError.FAULT_NOT_REVERTED,
+                "%s: the fault %s could not be reverted from the control machine: %s"
+                    .formatted(target.name(), request.fault(), why),
+                Message.of(
+                    "A timer on the host keeps trying to revert it (see `systemctl list-timers"
+                        + " mainstay-drill-heal.timer`). Run %s to see when the node is healthy.",
+                    mainstay("status"))));
+  }
+
+  private Wait.Result<Boolean> tryHeal() throws InterruptedException {
+    try {
+      run(
+          hosts.login(target),
+          new RemoteCommand(Scripts.script("drill/heal"), List.of(), Stdin.EMPTY, SHORT),
+          new Word("healed", healed),
+          "reverting the fault");
+      // The script reports nothing if the timer has already reverted the fault.
+      tellOnce(healed);
+      return Wait.done();
+    } catch (Failure lost) {
+      return Wait.pending(String.valueOf(lost.getMessage()));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.drill;
 
+import dev.mainstay.engine.Wait;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -9,12 +10,18 @@ import java.util.function.LongSupplier;
  * @param nanoTime a monotonic clock
  * @param start its value at the start
  */
-public record Stopwatch(LongSupplier nanoTime, long start) {
+public record Stopwatch(LongSupplier nanoTime, long start) implements Wait.Timer {
   public static Stopwatch start(LongSupplier nanoTime) {
     return new Stopwatch(nanoTime, nanoTime.getAsLong());
   }
 
+  @Override
   public Duration now() {
     return Duration.ofNanos(nanoTime.getAsLong() - start);
+  }
+
+  @Override
+  public void sleep(Duration time) throws InterruptedException {
+    SYSTEM.sleep(time);
   }
 }

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.drill;
 import dev.mainstay.cluster.drill.Sample.Kind;
 import dev.mainstay.endpoint.Route;
 import dev.mainstay.endpoint.Tunnel;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.NodeSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -167,7 +168,7 @@ final class Watcher implements AutoCloseable {
   private void pause(Duration pause) {
     try {
       if (pause.isPositive() && !closed) {
-        Thread.sleep(pause);
+        Wait.Timer.SYSTEM.sleep(pause);
       }
     } catch (InterruptedException stopped) {
       closed = true;

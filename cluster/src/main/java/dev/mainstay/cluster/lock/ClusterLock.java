@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -246,13 +247,7 @@ public final class ClusterLock implements Relock, AutoCloseable {
       return true;
     }
     holders.values().forEach(LockHolder::ask);
-    long start = System.nanoTime();
-    while (System.nanoTime() - start < patience.toNanos() && holding().size() >= needed) {
-      if (isSure()) {
-        return true;
-      }
-      Thread.sleep(LOOK);
-    }
+    Wait.upTo(patience).every(LOOK).untilTrue(() -> holding().size() < needed || isSure());
     return isSure();
   }
 

@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.GoDuration;
@@ -72,7 +73,7 @@ final class RotationSteps {
       case RotationAction.RefreshTokens() -> {
         run(anyMaster, "reissuing service account tokens", "reissue-tokens");
         progress.at("waiting for pods to load their tokens");
-        Thread.sleep(TOKEN_RELOAD);
+        Wait.Timer.SYSTEM.sleep(TOKEN_RELOAD);
       }
       case RotationAction.Publish() -> run(anyMaster, "updating the ConfigMaps", "publish");
       case RotationAction.UploadBackup() -> run(anyMaster, "uploading a backup", "backup");

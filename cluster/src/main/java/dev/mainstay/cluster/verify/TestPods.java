@@ -8,6 +8,7 @@ import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.FanOut;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -123,24 +124,24 @@ record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String 
    */
   Map<String, JsonNode> awaitPods(String app, Predicate<JsonNode> isDone, Duration timeout)
       throws InterruptedException {
-    long end = System.nanoTime() + timeout.toNanos();
     Map<String, JsonNode> pods = new HashMap<>();
-    while (true) {
-      ApiReader.items(api().get(request("pods").with("labelSelector", "app=" + app)))
-          .forEach(pod -> pods.put(text(pod, "/metadata/name"), pod));
-      if ((!pods.isEmpty() && pods.values().stream().allMatch(isDone)) || System.nanoTime() > end) {
-        return pods;
-      }
-      pause();
-    }
+    await(
+        timeout,
+        () -> {
+          ApiReader.items(api().get(request("pods").with("labelSelector", "app=" + app)))
+              .forEach(pod -> pods.put(text(pod, "/metadata/name"), pod));
+          return !pods.isEmpty() && pods.values().stream().allMatch(isDone);
+        });
+    return pods;
   }
 
-  /** Waits a moment, or throws if the user has asked to stop. */
-  void pause() throws InterruptedException {
-    if (remote.endsWaits()) {
+  /**
+   * Returns when {@code condition} holds or the time is up. Throws if the user has asked to stop.
+   */
+  void await(Duration timeout, Wait.Condition condition) throws InterruptedException {
+    if (remote.waitUpTo(timeout).every(PAUSE).untilTrue(condition).state() == Wait.State.STOPPED) {
       throw new Failure.Failed(GeneralError.INTERRUPTED, "the test was interrupted", "");
     }
-    Thread.sleep(PAUSE);
   }
 
   static boolean isRunning(JsonNode pod) {

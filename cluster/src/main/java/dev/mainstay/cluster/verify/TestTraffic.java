@@ -7,6 +7,7 @@ import dev.mainstay.cluster.verify.CheckResult.Check;
 import dev.mainstay.cluster.verify.CheckResult.State;
 import dev.mainstay.cluster.verify.TestPods.Server;
 import dev.mainstay.engine.FanOut;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.NetworkSpec;
 import java.time.Duration;
@@ -87,7 +88,7 @@ record TestTraffic(TestPods pods, List<Server> servers) {
    */
   List<CheckResult> send(Function<Server, List<Request>> requests, Duration timeout)
       throws InterruptedException {
-    long end = System.nanoTime() + timeout.toNanos();
+    Duration end = Wait.Timer.SYSTEM.now().plus(timeout);
     List<CheckResult> results =
         FanOut.map(servers, server -> send(server, requests.apply(server), end)).stream()
             .flatMap(List::stream)
@@ -112,7 +113,7 @@ record TestTraffic(TestPods pods, List<Server> servers) {
         .toList();
   }
 
-  private List<CheckResult> send(Server from, List<Request> requests, long end)
+  private List<CheckResult> send(Server from, List<Request> requests, Duration end)
       throws InterruptedException {
     Map<Probe, Probe.Reply> replies = new HashMap<>();
     List<Probe> open = new ArrayList<>();
@@ -120,15 +121,14 @@ record TestTraffic(TestPods pods, List<Server> servers) {
         open.addAll(
             Collections.nCopies(
                 request.check() == Check.SERVICE ? SERVICE_REQUESTS : 1, request.probe())));
-    while (true) {
-      replies.putAll(
-          Probe.send(new Queries(pods.remote()), from.node(), open, Duration.ofSeconds(2)));
-      open.removeIf(probe -> replies.containsKey(probe) && replies.get(probe).passed());
-      if (open.isEmpty() || System.nanoTime() > end) {
-        break;
-      }
-      pods.pause();
-    }
+    pods.await(
+        end.minus(Wait.Timer.SYSTEM.now()),
+        () -> {
+          replies.putAll(
+              Probe.send(new Queries(pods.remote()), from.node(), open, Duration.ofSeconds(2)));
+          open.removeIf(probe -> replies.containsKey(probe) && replies.get(probe).passed());
+          return open.isEmpty();
+        });
     // Both IP families share one result, which is the worse one.
     Map<List<Object>, CheckResult> results = new LinkedHashMap<>();
     for (Request request : requests) {

@@ -4,6 +4,7 @@ import dev.mainstay.cluster.logs.FollowLogs;
 import dev.mainstay.cluster.logs.LogQuery;
 import dev.mainstay.cluster.logs.Logs;
 import dev.mainstay.cluster.logs.ReadLogs;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
@@ -28,9 +29,7 @@ public record LogsOperation(ManagedCluster cluster) {
   public void follow(LogQuery query, Predicate<Logs> wantsMore) throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
       FollowLogs logs = new FollowLogs(hosts, query, cluster.clock());
-      while (wantsMore.test(logs.next())) {
-        Thread.sleep(PAUSE);
-      }
+      Wait.forever().every(PAUSE).untilTrue(() -> !wantsMore.test(logs.next()));
     }
   }
 }

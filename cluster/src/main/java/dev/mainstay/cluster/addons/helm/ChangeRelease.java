@@ -20,6 +20,7 @@ import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.api.Manifests;
 import dev.mainstay.cluster.api.ObjectId;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -176,7 +177,7 @@ final class ChangeRelease {
         }
         // Nothing reports when the API server starts to use the new schema of a CRD.
         isSettled = false;
-        Thread.sleep(PAUSE);
+        Wait.Timer.SYSTEM.sleep(PAUSE);
       }
     }
   }
@@ -347,13 +348,14 @@ final class ChangeRelease {
   }
 
   private void await(Duration timeout, Pending pending) throws InterruptedException {
-    long end = System.nanoTime() + timeout.toNanos();
-    for (Optional<String> what = pending.find(); what.isPresent(); what = pending.find()) {
-      if (System.nanoTime() - end > 0 || helm.remote().endsWaits()) {
-        throw failed(what.get());
-      }
-      helm.progress().at("waiting: " + what.get());
-      Thread.sleep(PAUSE);
+    Wait.Result<Boolean> result =
+        helm.remote()
+            .waitUpTo(timeout)
+            .every(PAUSE)
+            .reporting(what -> helm.progress().at("waiting: " + what))
+            .until(() -> pending.find().map(Wait::<Boolean>pending).orElseGet(Wait::done));
+    if (!result.isDone()) {
+      throw failed(result.why());
     }
   }
 

@@ -11,6 +11,7 @@ import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
@@ -96,12 +97,11 @@ record HelmOnMaster(
 
   private void reportCauses(Call run) {
     try {
-      while (true) {
-        Thread.sleep(REPORT_INTERVAL);
-        causes(run).stream()
-            .findFirst()
-            .ifPresent(cause -> progress.at(run.hidden().redact("waiting for " + cause)));
-      }
+      Wait.Timer.SYSTEM.sleep(REPORT_INTERVAL);
+      Wait.forever()
+          .every(REPORT_INTERVAL)
+          .reporting(cause -> progress.at(run.hidden().redact("waiting for " + cause)))
+          .until(() -> Wait.pending(causes(run).stream().findFirst().orElse("")));
     } catch (InterruptedException | CancellationException finished) {
       Thread.currentThread().interrupt();
     }

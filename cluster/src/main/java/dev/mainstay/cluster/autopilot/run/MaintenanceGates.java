@@ -16,6 +16,7 @@ import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
@@ -106,13 +107,17 @@ public record MaintenanceGates(Window window, Consumer<String> suspend) {
       NodeSpec node = context.spec().node(new NodeName(guarded.node())).orElseThrow();
       new OsPackages(context.remote(), node).awaitIdle(progress);
     }
-    long giveUp = System.nanoTime() + SETTLE.toNanos();
-    Optional<String> problem = whyIncomplete(context.observe(), context.spec());
-    while (problem.isPresent() && System.nanoTime() < giveUp && !context.remote().endsWaits()) {
-      progress.at(problem.get());
-      Thread.sleep(Duration.ofSeconds(2));
-      problem = whyIncomplete(context.observe(), context.spec());
-    }
+    Wait.Result<Boolean> settled =
+        context
+            .remote()
+            .waitUpTo(SETTLE)
+            .every(Duration.ofSeconds(2))
+            .reporting(progress::at)
+            .until(() ->
+                whyIncomplete(context.observe(), context.spec())
+                    .map(Wait::<Boolean>pending)
+                    .orElseGet(Wait::done));
+    Optional<String> problem = settled.isDone() ? Optional.empty() : Optional.of(settled.why());
     LogbookStore.Reading reading =
         new LogbookStore(context.remote()).read(context.spec().masters());
     if (reading.pause().paused()) {

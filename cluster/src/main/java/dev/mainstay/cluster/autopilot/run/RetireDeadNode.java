@@ -19,6 +19,7 @@ import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GoDuration;
@@ -179,17 +180,19 @@ public record RetireDeadNode(
    */
   private boolean stayUnreachable(List<NodeSpec> responding, StepContext context, Progress progress)
       throws InterruptedException {
-    long end =
-        System.nanoTime() + Collections.min(List.of(limits().after(), LONGEST_WAIT)).toNanos();
-    while (!responding.isEmpty() && System.nanoTime() < end) {
-      progress.at("checking that the SSH server stays unreachable");
-      if (context.remote().endsWaits()
-          || new FindNodes(hosts).check(applied, responding).missing().size() < responding.size()) {
-        return false;
-      }
-      Thread.sleep(Duration.ofSeconds(5));
+    if (responding.isEmpty()) {
+      return true;
     }
-    return true;
+    Wait.Result<Boolean> doubt =
+        Wait.upTo(Collections.min(List.of(limits().after(), LONGEST_WAIT)))
+            .every(Duration.ofSeconds(5))
+            .untilTrue(() -> {
+              progress.at("checking that the SSH server stays unreachable");
+              return context.remote().endsWaits()
+                  || new FindNodes(hosts).check(applied, responding).missing().size()
+                      < responding.size();
+            });
+    return !doubt.isDone();
   }
 
   /**
@@ -228,20 +231,25 @@ public record RetireDeadNode(
   private Optional<ControllerReports> awaitAbsence(StepContext context, Progress progress)
       throws InterruptedException {
     progress.at("waiting for the evidence of the masters");
-    long giveUp = System.nanoTime() + LONGEST_WAIT.toNanos();
-    while (!context.remote().endsWaits() && System.nanoTime() < giveUp) {
-      ControllerReports reports =
-          ControllerReports.query(
-              new Queries(context.remote()), applied, context.facts().reachable(applied.masters()));
-      Duration remaining = Replacements.untilAllAreDue(applied, nodes, reports);
-      if (!remaining.isPositive()) {
-        return Optional.of(reports);
-      }
-      if (remaining.compareTo(limits().lead()) > 0) {
-        break;
-      }
-      Thread.sleep(Duration.ofSeconds(1));
-    }
-    return Optional.empty();
+    Wait.Check<ControllerReports> check =
+        () -> {
+          // A stop also cancels a replacement that is already due.
+          if (context.remote().endsWaits()) {
+            return Wait.hopeless("the run was stopped");
+          }
+          ControllerReports reports =
+              ControllerReports.query(
+                  new Queries(context.remote()),
+                  applied,
+                  context.facts().reachable(applied.masters()));
+          Duration remaining = Replacements.untilAllAreDue(applied, nodes, reports);
+          if (!remaining.isPositive()) {
+            return Wait.done(reports);
+          }
+          return remaining.compareTo(limits().lead()) > 0
+              ? Wait.hopeless("the count has started again")
+              : Wait.pending("");
+        };
+    return Wait.upTo(LONGEST_WAIT).until(check).value();
   }
 }

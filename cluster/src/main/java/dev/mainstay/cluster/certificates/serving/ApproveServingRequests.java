@@ -5,6 +5,7 @@ import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.FanOut;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
@@ -17,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /** Approves genuine requests for serving certificates until each awaited kubelet has one. */
@@ -32,42 +35,47 @@ record ApproveServingRequests(ClusterSpec spec, RemoteScripts remote, Clock cloc
    * @throws Failure.Failed if a kubelet has no certificate after three minutes
    */
   boolean approve(ApproveRequests action, Progress progress) throws InterruptedException {
-    long giveUp = System.nanoTime() + LIMIT.toNanos();
-    List<NodeSpec> waiting = action.awaited();
+    List<NodeSpec> waiting = new ArrayList<>(action.awaited());
     Map<NodeName, String> objections = new HashMap<>();
-    boolean approvedAny = false;
-    while (true) {
-      ServingRequests requests =
-          action.requests().expectReportedNames() || !objections.isEmpty()
-              ? action.requests().with(reportedNames())
-              : action.requests();
-      Optional<Integer> approved = approveOnce(requests, objections);
-      approvedAny |= approved.orElse(0) > 0;
-      waiting =
-          FanOut.present(
-              waiting,
-              node -> isServed(requests, node) ? Optional.<NodeSpec>empty() : Optional.of(node));
-      if (approved.isPresent() && waiting.isEmpty()) {
-        return approvedAny;
-      }
-      String state =
-          approved.isEmpty()
-              ? "no API server responds"
-              : waiting.stream()
-                  .limit(NAMES_SHOWN)
-                  .map(node -> node.name() + objections.getOrDefault(node.name(), ""))
-                  .collect(Collectors.joining(", ", "still waiting for ", ""));
-      if (System.nanoTime() - giveUp >= 0 || remote.endsWaits()) {
-        throw new Failure.Failed(
-            CertificateError.SERVING_CERTIFICATE_MISSING,
-            "not every kubelet received its serving certificate: " + state,
-            "Check the requests with `kubectl get csr`, and read `journalctl -u kubelet` on each"
-                + " affected node. If a request has outdated names, run `kubectl certificate deny`"
-                + " on it, so that the kubelet sends a new one. Then run the same command again.");
-      }
-      progress.at(state);
-      Thread.sleep(PAUSE);
+    AtomicInteger total = new AtomicInteger();
+    Wait.Check<Boolean> check =
+        () -> {
+          ServingRequests requests =
+              action.requests().expectReportedNames() || !objections.isEmpty()
+                  ? action.requests().with(reportedNames())
+                  : action.requests();
+          Optional<Integer> approved = approveOnce(requests, objections);
+          total.addAndGet(approved.orElse(0));
+          waiting.removeAll(
+              Set.copyOf(
+                  FanOut.present(
+                      waiting,
+                      node ->
+                          isServed(requests, node)
+                              ? Optional.of(node)
+                              : Optional.<NodeSpec>empty())));
+          if (approved.isEmpty()) {
+            return Wait.pending("no API server responds");
+          }
+          return waiting.isEmpty()
+              ? Wait.done()
+              : Wait.pending(
+                  waiting.stream()
+                      .limit(NAMES_SHOWN)
+                      .map(node -> node.name() + objections.getOrDefault(node.name(), ""))
+                      .collect(Collectors.joining(", ", "still waiting for ", "")));
+        };
+    Wait.Result<Boolean> result =
+        remote.waitUpTo(LIMIT).every(PAUSE).reporting(progress::at).until(check);
+    if (!result.isDone()) {
+      throw new Failure.Failed(
+          CertificateError.SERVING_CERTIFICATE_MISSING,
+          "not every kubelet received its serving certificate: " + result.why(),
+          "Check the requests with `kubectl get csr`, and read `journalctl -u kubelet` on each"
+              + " affected node. If a request has outdated names, run `kubectl certificate deny`"
+              + " on it, so that the kubelet sends a new one. Then run the same command again.");
     }
+    return total.get() > 0;
   }
 
   /** From the first master that responds. They can change while the step runs. */

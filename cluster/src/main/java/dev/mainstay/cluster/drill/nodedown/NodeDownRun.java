@@ -14,6 +14,7 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.ssh.Hosts;
@@ -153,26 +154,25 @@ final class NodeDownRun {
   }
 
   private void awaitBaseline(Probes probes, Measurements measurements) throws InterruptedException {
-    Duration deadline = stopwatch.now().plus(BASELINE);
-    while (true) {
-      Optional<Failure> obstacle = interruption().or(probes::failure);
-      if (obstacle.isPresent()) {
-        throw obstacle.get();
-      }
-      List<String> failing =
-          measurements.notReady(stopwatch.now()).stream().map(Impact.Subject::id).toList();
-      if (failing.isEmpty()) {
-        return;
-      }
-      if (stopwatch.now().compareTo(deadline) > 0) {
-        throw new Failure.Failed(
-            DrillError.DRILL_SETUP_FAILED,
-            "these probes fail even without a fault: " + String.join(", ", failing),
-            "No fault was injected. Each request must succeed within a second. Check the load of"
-                + " the nodes, cluster-wide network policies, and the URL if you passed one.");
-      }
-      Thread.sleep(POLL);
-    }
+    Wait.upTo(BASELINE)
+        .every(POLL)
+        .on(stopwatch)
+        .until(() -> {
+          Optional<Failure> obstacle = interruption().or(probes::failure);
+          if (obstacle.isPresent()) {
+            throw obstacle.get();
+          }
+          List<String> failing =
+              measurements.notReady(stopwatch.now()).stream().map(Impact.Subject::id).toList();
+          return failing.isEmpty() ? Wait.done() : Wait.pending(String.join(", ", failing));
+        })
+        .orThrow(failing ->
+            new Failure.Failed(
+                DrillError.DRILL_SETUP_FAILED,
+                "these probes fail even without a fault: " + failing,
+                "No fault was injected. Each request must succeed within a second. Check the load"
+                    + " of the nodes, cluster-wide network policies, and the URL if you passed"
+                    + " one."));
   }
 
   private void inject() throws InterruptedException {
@@ -194,19 +194,21 @@ final class NodeDownRun {
     // An immediate query would slow down the failover that the drill measures.
     try (AbortCondition abort =
         AbortCondition.start(observe, plan.master(), Duration.ofSeconds(6))) {
-      while (!measurements.isComplete(injected, stopwatch.now())
-          && stopwatch.now().minus(injected).compareTo(plan.limit()) < 0) {
-        Optional<Failure> obstacle =
-            interruption()
-                .or(abort::danger)
-                .or(probes::failure)
-                .or(() -> measurements.reached("fence-failed").map(_ -> fencingFailed()));
-        if (obstacle.isPresent()) {
-          addFailure(obstacle.get());
-          return;
-        }
-        Thread.sleep(POLL);
-      }
+      Wait.upTo(injected.plus(plan.limit()).minus(stopwatch.now()))
+          .every(POLL)
+          .on(stopwatch)
+          .untilTrue(() -> {
+            if (measurements.isComplete(injected, stopwatch.now())) {
+              return true;
+            }
+            Optional<Failure> obstacle =
+                interruption()
+                    .or(abort::danger)
+                    .or(probes::failure)
+                    .or(() -> measurements.reached("fence-failed").map(_ -> fencingFailed()));
+            obstacle.ifPresent(this::addFailure);
+            return obstacle.isPresent();
+          });
     }
   }
 

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
@@ -43,37 +44,41 @@ public record InstallController(PolicyManifest manifest, List<NodeSpec> nodes)
         List.of(
             "k8s-app=%s,%s=%s"
                 .formatted(PolicyManifest.NAME, ClusterApi.Workload.DIGEST, manifest.digest()));
-    long deadline = System.nanoTime() + VerifyCluster.LIMIT.toNanos();
-    while (true) {
-      Output pods =
-          remote.look(
-              context.controlPlane().readyMaster(), "network/policies/pods", selector, SHORT);
-      List<String> waiting = waiting(context.spec(), nodes, pods.stdout());
-      if (waiting.isEmpty()) {
-        return;
-      }
-      String where =
-          String.join(", ", waiting.subList(0, Math.min(waiting.size(), NODES_SHOWN)))
-              + (waiting.size() > NODES_SHOWN
-                  ? " and %d more".formatted(waiting.size() - NODES_SHOWN)
-                  : "");
-      if (remote.endsWaits()) {
-        throw new Failure.Failed(
-            GeneralError.INTERRUPTED,
-            "the run was stopped before NetworkPolicies were enforced on " + where,
-            "Run the same command again to resume.");
-      }
-      if (System.nanoTime() - deadline >= 0) {
-        throw new Failure.Failed(
+    Wait.Result<Boolean> result =
+        remote
+            .waitUpTo(VerifyCluster.LIMIT)
+            .every(PAUSE)
+            .reporting(where -> progress.at("waiting for the controller on " + where))
+            .until(() -> {
+              Output pods =
+                  remote.look(
+                      context.controlPlane().readyMaster(),
+                      "network/policies/pods",
+                      selector,
+                      SHORT);
+              List<String> waiting = waiting(context.spec(), nodes, pods.stdout());
+              return waiting.isEmpty() ? Wait.done() : Wait.pending(summary(waiting));
+            });
+    if (result.state() == Wait.State.STOPPED) {
+      throw new Failure.Failed(
+          GeneralError.INTERRUPTED,
+          "the run was stopped before NetworkPolicies were enforced on " + result.why(),
+          "Run the same command again to resume.");
+    }
+    result.orThrow(where ->
+        new Failure.Failed(
             PolicyError.POLICY_CONTROLLER_NOT_READY,
             "the NetworkPolicy controller is not ready after %d minutes on %s"
                 .formatted(VerifyCluster.LIMIT.toMinutes(), where),
             "Run `kubectl -n kube-system describe daemonset %1$s` and `kubectl -n kube-system logs -l k8s-app=%1$s` for details."
-                .formatted(PolicyManifest.NAME));
-      }
-      progress.at("waiting for the controller on " + where);
-      Thread.sleep(PAUSE);
-    }
+                .formatted(PolicyManifest.NAME)));
+  }
+
+  private static String summary(List<String> waiting) {
+    return String.join(", ", waiting.subList(0, Math.min(waiting.size(), NODES_SHOWN)))
+        + (waiting.size() > NODES_SHOWN
+            ? " and %d more".formatted(waiting.size() - NODES_SHOWN)
+            : "");
   }
 
   /**

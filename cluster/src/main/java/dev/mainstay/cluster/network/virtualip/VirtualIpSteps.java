@@ -5,12 +5,14 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Secret;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Runs the {@link VirtualIpAction}s. */
@@ -57,21 +59,25 @@ record VirtualIpSteps(ClusterSpec spec, ClusterFacts facts, RemoteScripts remote
   }
 
   private boolean await(Progress progress) throws InterruptedException {
-    long start = System.nanoTime();
-    while (true) {
-      boolean isStable = System.nanoTime() - start >= STABLE.toNanos();
-      List<Problem> problems = VirtualIpHealth.of(new Queries(remote), spec, facts).problems();
-      if (problems.isEmpty() && isStable) {
-        return false;
-      }
-      if (!problems.isEmpty()) {
-        if (remote.endsWaits() || System.nanoTime() - start >= ELECTION.toNanos()) {
-          throw failure(problems.getFirst());
-        }
-        progress.at(problems.getFirst().what());
-      }
-      Thread.sleep(PAUSE);
+    Duration stable = Wait.Timer.SYSTEM.now().plus(STABLE);
+    List<Problem> problems = new ArrayList<>();
+    Wait.upTo(ELECTION)
+        .every(PAUSE)
+        .stoppedBy(() -> !problems.isEmpty() && remote.endsWaits())
+        .reporting(progress::at)
+        .until(() -> {
+          boolean isStable = Wait.Timer.SYSTEM.now().compareTo(stable) >= 0;
+          problems.clear();
+          problems.addAll(VirtualIpHealth.of(new Queries(remote), spec, facts).problems());
+          if (!problems.isEmpty()) {
+            return Wait.pending(problems.getFirst().what());
+          }
+          return isStable ? Wait.done() : Wait.pending("");
+        });
+    if (!problems.isEmpty()) {
+      throw failure(problems.getFirst());
     }
+    return false;
   }
 
   private static Failure failure(Problem problem) {

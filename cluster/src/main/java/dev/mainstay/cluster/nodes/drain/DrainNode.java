@@ -7,6 +7,7 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -15,7 +16,10 @@ import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Drains and uncordons the nodes of one run. Every drain follows {@link KeepServing}. */
 public final class DrainNode {
@@ -190,48 +194,71 @@ public final class DrainNode {
   private void evictAll(
       NodeSpec node, Duration timeout, Function<String, CharSequence> advice, Progress progress)
       throws InterruptedException {
-    long giveUp = System.nanoTime() + timeout.toNanos();
-    String stay = "evicting pods";
-    while (true) {
-      NodeSpec master = controlPlane.readyMaster();
-      progress.at(
-          "%s (reported by %s)"
-              .formatted(stay.lines().findFirst().orElse("").strip(), master.name()));
-      Duration left = Duration.ofNanos(giveUp - System.nanoTime());
-      Duration slice = left.compareTo(ONE_DRAIN) < 0 ? left : ONE_DRAIN;
-      Output output =
-          remote.tryRun(
-              master,
-              "nodes/drain/drain",
-              List.of(
-                  spec.kubernetesName(node).value(),
-                  String.valueOf(Math.max(1, slice.toSeconds()))),
-              ONE_DRAIN.plus(SHORT));
-      if (output.isSuccess()) {
-        return;
-      }
-      boolean isOver = System.nanoTime() >= giveUp;
-      if (output.exit() != BLOCKED && (isOver || output.exit() != TRY_AGAIN)) {
-        throw RemoteScripts.failure(master, "draining " + node.name(), output);
-      }
-      stay = output.stderr().strip();
-      if (isOver || remote.endsWaits()) {
-        throw new Failure.Failed(
-            PlanError.DRAIN_INCOMPLETE,
-            "%s: %s:\n%s"
-                .formatted(
-                    node.name(),
-                    isOver
-                        ? "the drain timed out after %s s with these pods left"
-                            .formatted(timeout.toSeconds())
-                        : "the drain was stopped with these pods left",
-                    stay),
-            advice.apply(DrainAdvice.of(output.stdout())));
-      }
-      if (output.exit() == TRY_AGAIN) {
-        Thread.sleep(PAUSE);
-      }
+    Duration giveUp = Wait.Timer.SYSTEM.now().plus(timeout);
+    AtomicReference<Attempt> last = new AtomicReference<>();
+    // kubectl waits by itself while pods are blocked.
+    Wait.Result<Boolean> result =
+        remote
+            .waitUpTo(timeout)
+            .every(Duration.ZERO)
+            .until(() -> {
+              Attempt attempt = tryDrain(node, giveUp, last.get(), progress);
+              last.set(attempt);
+              return switch (attempt.output().exit()) {
+                case 0 -> Wait.done();
+                case BLOCKED, TRY_AGAIN -> Wait.pending(attempt.podsLeft());
+                default -> Wait.hopeless("");
+              };
+            });
+    if (result.isDone()) {
+      return;
     }
+    Attempt attempt = Objects.requireNonNull(last.get());
+    boolean isStopped = result.state() == Wait.State.STOPPED;
+    if (!isStopped && attempt.output().exit() != BLOCKED) {
+      throw RemoteScripts.failure(attempt.master(), "draining " + node.name(), attempt.output());
+    }
+    throw new Failure.Failed(
+        PlanError.DRAIN_INCOMPLETE,
+        "%s: %s:\n%s"
+            .formatted(
+                node.name(),
+                isStopped
+                    ? "the drain was stopped with these pods left"
+                    : "the drain timed out after %s s with these pods left"
+                        .formatted(timeout.toSeconds()),
+                result.why()),
+        advice.apply(DrainAdvice.of(attempt.output().stdout())));
+  }
+
+  /** One run of {@code kubectl drain}. */
+  private record Attempt(NodeSpec master, Output output) {
+    String podsLeft() {
+      return output.stderr().strip();
+    }
+  }
+
+  private Attempt tryDrain(
+      NodeSpec node, Duration giveUp, @Nullable Attempt previous, Progress progress)
+      throws InterruptedException {
+    if (previous != null && previous.output().exit() == TRY_AGAIN) {
+      Wait.Timer.SYSTEM.sleep(PAUSE);
+    }
+    String state = previous == null ? "evicting pods" : previous.podsLeft();
+    NodeSpec master = controlPlane.readyMaster();
+    progress.at(
+        "%s (reported by %s)"
+            .formatted(state.lines().findFirst().orElse("").strip(), master.name()));
+    long left = giveUp.minus(Wait.Timer.SYSTEM.now()).toSeconds();
+    return new Attempt(
+        master,
+        remote.tryRun(
+            master,
+            "nodes/drain/drain",
+            List.of(
+                spec.kubernetesName(node).value(),
+                String.valueOf(Math.clamp(left, 1, ONE_DRAIN.toSeconds()))),
+            ONE_DRAIN.plus(SHORT)));
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import java.time.Duration;
@@ -83,7 +84,37 @@ final class KeepServing {
   Map<String, Integer> admit(Drain drain, Progress progress) throws InterruptedException {
     Map<String, Integer> readyBefore = new HashMap<>();
     Set<String> handled = new HashSet<>();
-    Wait wait = new Wait(drain.timeout(), progress);
+    Countdown countdown = new Countdown(drain.timeout());
+    return await(
+        progress,
+        () -> {
+          List<Replicas> atRisk = admitOrEvictAhead(drain, readyBefore, handled);
+          if (atRisk.isEmpty()) {
+            return Wait.done(readyBefore);
+          }
+          if (!countdown.isOver(atRisk, true)) {
+            return Wait.pending(names(atRisk));
+          }
+          List<Replicas> stuck =
+              atRisk.stream()
+                  .filter(one -> !one.isSettled() && one.hasFewerReadyThan(readyAtFirst))
+                  .toList();
+          if (!stuck.isEmpty()) {
+            throw refusal(drain, stuck);
+          }
+          progress.warn("these workloads have no ready pod on another node: " + names(atRisk));
+          admitted.put(drain, Set.copyOf(readyBefore.keySet()));
+          return Wait.done(readyBefore);
+        });
+  }
+
+  /**
+   * Returns the workloads for which only waiting helps; empty if the drain is admitted. Adds to
+   * {@code readyBefore}, and to the workloads that are {@code handled} by an eviction.
+   */
+  private List<Replicas> admitOrEvictAhead(
+      Drain drain, Map<String, Integer> readyBefore, Set<String> handled)
+      throws InterruptedException {
     while (true) {
       List<Replicas> affected =
           observe().stream()
@@ -92,29 +123,16 @@ final class KeepServing {
       affected.forEach(one -> readyBefore.putIfAbsent(one.workload(), one.ready().size()));
       readyBefore.forEach(readyAtFirst::putIfAbsent);
       List<Replicas> atRisk = tryAdmit(drain, affected, readyBefore.keySet());
-      if (atRisk.isEmpty()) {
-        return readyBefore;
-      }
-      if (hasFailed) {
+      if (hasFailed && !atRisk.isEmpty()) {
         throw refusal(drain, atRisk);
       }
       List<Replicas> fresh =
           atRisk.stream().filter(one -> !handled.contains(one.workload())).toList();
-      if (!fresh.isEmpty()) {
-        evictAhead(drain.node(), fresh);
-        fresh.forEach(one -> handled.add(one.workload()));
-      } else if (!wait.pauseFor(atRisk, true)) {
-        List<Replicas> stuck =
-            atRisk.stream()
-                .filter(one -> !one.isSettled() && one.hasFewerReadyThan(readyAtFirst))
-                .toList();
-        if (!stuck.isEmpty()) {
-          throw refusal(drain, stuck);
-        }
-        progress.warn("these workloads have no ready pod on another node: " + names(atRisk));
-        admitted.put(drain, Set.copyOf(readyBefore.keySet()));
-        return readyBefore;
+      if (fresh.isEmpty()) {
+        return atRisk;
       }
+      evictAhead(drain.node(), fresh);
+      fresh.forEach(one -> handled.add(one.workload()));
     }
   }
 
@@ -174,34 +192,50 @@ final class KeepServing {
   List<Replicas> awaitRecovery(
       Drain drain, Map<String, Integer> readyBefore, boolean staysCordoned, Progress progress)
       throws InterruptedException {
-    Wait wait = new Wait(drain.timeout(), progress);
-    while (!readyBefore.isEmpty()) {
-      List<Replicas> pending =
-          observe().stream().filter(one -> one.hasFewerReadyThan(readyBefore)).toList();
-      if (pending.isEmpty()) {
-        break;
-      }
-      if (!wait.pauseFor(pending, staysCordoned)) {
-        return pending;
-      }
+    if (readyBefore.isEmpty()) {
+      return List.of();
     }
-    return List.of();
+    Countdown countdown = new Countdown(drain.timeout());
+    return await(
+        progress,
+        () -> {
+          List<Replicas> pending =
+              observe().stream().filter(one -> one.hasFewerReadyThan(readyBefore)).toList();
+          return pending.isEmpty() || countdown.isOver(pending, staysCordoned)
+              ? Wait.done(pending)
+              : Wait.pending(names(pending));
+        });
   }
 
-  /** Mutable: decides when one wait is in vain. */
-  private final class Wait {
+  /** {@code check} has its own {@link Countdown}, and names the workloads while it is pending. */
+  private <T> T await(Progress progress, Wait.Check<T> check) throws InterruptedException {
+    Wait.Result<T> result =
+        Wait.forever()
+            .every(pause)
+            .stoppedBy(remote::endsWaits)
+            .reporting(names -> progress.at("waiting for the pods of " + names))
+            .until(check);
+    return result
+        .value()
+        .orElseThrow(() ->
+            new Failure.Failed(
+                GeneralError.INTERRUPTED,
+                "the run was stopped before these workloads were ready: " + result.why(),
+                "Run the same command again to resume."));
+  }
+
+  /** Mutable: decides when one wait is in vain. Unlike a deadline, it can start again. */
+  private final class Countdown {
     private final Duration timeout;
-    private final Progress progress;
-    private long since = System.nanoTime();
+    private Duration since = Wait.Timer.SYSTEM.now();
     private int settledRounds;
 
-    Wait(Duration timeout, Progress progress) {
+    Countdown(Duration timeout) {
       this.timeout = timeout;
-      this.progress = progress;
     }
 
-    /** Pauses before the next observation, or returns false if the wait is over. */
-    boolean pauseFor(List<Replicas> pending, boolean endsWhenSettled) throws InterruptedException {
+    /** Must be called once for each observation. */
+    boolean isOver(List<Replicas> pending, boolean endsWhenSettled) {
       List<Set<String>> returning =
           admitted.entrySet().stream()
               .filter(entry -> entry.getKey().isTemporary())
@@ -209,24 +243,13 @@ final class KeepServing {
               .toList();
       if (pending.stream()
           .anyMatch(one -> returning.stream().anyMatch(had -> had.contains(one.workload())))) {
-        since = System.nanoTime();
-      } else if (System.nanoTime() - since >= timeout.toNanos()) {
-        return false;
+        since = Wait.Timer.SYSTEM.now();
+      } else if (Wait.Timer.SYSTEM.now().minus(since).compareTo(timeout) >= 0) {
+        return true;
       }
       boolean isSettled = returning.isEmpty() && pending.stream().allMatch(Replicas::isSettled);
       settledRounds = isSettled ? settledRounds + 1 : 0;
-      if (endsWhenSettled && settledRounds > SETTLED_ROUNDS) {
-        return false;
-      }
-      if (remote.endsWaits()) {
-        throw new Failure.Failed(
-            GeneralError.INTERRUPTED,
-            "the run was stopped before these workloads were ready: " + names(pending),
-            "Run the same command again to resume.");
-      }
-      progress.at("waiting for the pods of " + names(pending));
-      Thread.sleep(pause);
-      return true;
+      return endsWhenSettled && settledRounds > SETTLED_ROUNDS;
     }
   }
 

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.nodes.upgrade;
 
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
@@ -70,7 +71,7 @@ public record OsPackages(RemoteScripts remote, NodeSpec node) {
           throw lost;
         }
         progress.at("reconnecting to the host");
-        Thread.sleep(RECONNECT);
+        Wait.Timer.SYSTEM.sleep(RECONNECT);
       }
     }
   }

@@ -19,6 +19,7 @@ import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;
@@ -305,33 +306,38 @@ final class UpgradeSteps {
 
   private void restart(NodeSpec node, Progress progress) throws InterruptedException {
     remote.run(node, "rebooting", "nodes/upgrade/reboot", List.of(node.role().word()), CONFIGURING);
-    long giveUp = System.nanoTime() + REBOOTING.toNanos();
-    String lacks;
-    do {
-      Thread.sleep(PAUSE);
-      try {
-        if (node.isMaster()) {
-          lock.renew(node);
-        }
-        Output output =
-            remote.look(
-                node, "nodes/upgrade/rebooted", List.of(spec.kubernetesName(node).value()), SHORT);
-        if (output.isSuccess()) {
-          return;
-        }
-        if (RemoteScripts.reports(output, ScriptError.PACKAGE_MANAGER_BUSY)) {
-          throw RemoteScripts.failure(node, "rebooting", output);
-        }
-        lacks = output.tail(1);
-      } catch (Failure.Unreachable down) {
-        lacks = "the host is down";
+    Wait.Timer.SYSTEM.sleep(PAUSE);
+    // A stop does not end this wait: the node must be uncordoned, and a master must be locked
+    // again.
+    Wait.upTo(REBOOTING)
+        .every(PAUSE)
+        .reporting(progress::at)
+        .until(() -> checkRebooted(node))
+        .orThrow(why ->
+            new Failure.Failed(
+                UpgradeError.REBOOT_TIMED_OUT,
+                "%s (%s): the node has not come back %d minutes after the reboot: %s"
+                    .formatted(node.name(), node.address(), REBOOTING.toMinutes(), why),
+                "Check the console of the host, then run the same command again."));
+  }
+
+  private Wait.Result<Boolean> checkRebooted(NodeSpec node) throws InterruptedException {
+    try {
+      if (node.isMaster()) {
+        lock.renew(node);
       }
-      progress.at(lacks);
-    } while (System.nanoTime() < giveUp);
-    throw new Failure.Failed(
-        UpgradeError.REBOOT_TIMED_OUT,
-        "%s (%s): the node has not come back %d minutes after the reboot: %s"
-            .formatted(node.name(), node.address(), REBOOTING.toMinutes(), lacks),
-        "Check the console of the host, then run the same command again.");
+      Output output =
+          remote.look(
+              node, "nodes/upgrade/rebooted", List.of(spec.kubernetesName(node).value()), SHORT);
+      if (output.isSuccess()) {
+        return Wait.done();
+      }
+      if (RemoteScripts.reports(output, ScriptError.PACKAGE_MANAGER_BUSY)) {
+        throw RemoteScripts.failure(node, "rebooting", output);
+      }
+      return Wait.pending(output.tail(1));
+    } catch (Failure.Unreachable down) {
+      return Wait.pending("the host is down");
+    }
   }
 }
