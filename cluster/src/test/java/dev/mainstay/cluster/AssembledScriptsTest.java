@@ -92,13 +92,13 @@ final class AssembledScriptsTest {
               "diff/read-files",
               "network/dns/could-move",
               "certificates/(certificates|master-serves|shared-files)",
-              "certificates/serving/(kubelets|reported-names|requests)",
+              "certificates/serving/(kubelets|reported-names)",
               "etcd/(authorities|backups|members/look|restore/others|read-backup)",
-              "nodes/(master-healthy|settings/edits|cloud/initialized-nodes)",
-              "nodes/drain/(budgets|lone-pods|replicas)",
+              "nodes/(master-healthy|settings/edits)",
+              "nodes/drain/replicas",
               "steps/(answers|members-healthy|ready)",
               "encryption/(export-keys|own-configuration|state|usage)",
-              "nodes/upgrade/(rebooted|removed-apis)"));
+              "nodes/upgrade/rebooted"));
 
   @Test
   void everySharedFunctionThatAScriptUsesIsDefined() throws IOException {

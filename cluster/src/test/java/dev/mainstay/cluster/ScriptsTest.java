@@ -34,13 +34,11 @@ final class ScriptsTest {
           "autopilot/logbook/read",
           "autopilot/logbook/write",
           "autopilot/retire",
-          "autopilot/retired",
           "diff/kubelet-config",
           "diff/read-files",
           "discovery/identify",
           "history/read",
           "history/record", // it has its own lock
-          "nodes/details/api",
           "nodes/details/host",
           "drill/follow",
           "failover/clear", // these five use only the API
@@ -49,7 +47,6 @@ final class ScriptsTest {
           "failover/records",
           "failover/limit",
           "failover/report",
-          "autopilot/pods",
           "failover/fence",
           "drill/nodedown/create",
           "drill/nodedown/delete",
@@ -57,9 +54,6 @@ final class ScriptsTest {
           "drill/nodedown/probe",
           "drill/nodedown/serve",
           "drill/nodedown/watch",
-          "addons/local-volumes",
-          "nodes/data/definitions",
-          "nodes/data/list",
           "api/read",
           "api/write", // only on request
 
@@ -74,7 +68,6 @@ final class ScriptsTest {
           "nodes/join/credentials",
           "etcd/authorities",
           "rotation/backup", // the backup script takes the lock itself
-          "nodes/drain/lone-pods",
           "steps/connect-peers", // closes connections and changes no file
           "steps/delete-nodes", // what it changes is the cluster, as the next ones do
           "stored/description",
@@ -83,14 +76,10 @@ final class ScriptsTest {
           "network/dns/corefile",
           "network/dns/configure", // changes the cluster, not the host
           "network/firewall/source",
-          "network/policies/pods",
           "network/virtualip/look",
           "network/virtualip/probe",
-          "network/policies/remove", // changes the cluster, not the host
           "hosts/preflight/routed",
-          "hosts/containerd/runtime-classes", // changes the cluster, not the host
           "nodes/labels/change", // what it changes is the cluster
-          "nodes/upgrade/removed-apis",
           "nodes/upgrade/rebooted",
           "nodes/upgrade/packages-idle",
           "nodes/settings/upload-config", // likewise
@@ -137,11 +126,8 @@ final class ScriptsTest {
           "adoption/read-files",
           "access/sign-user",
           "nodes/settings/edits",
-          "nodes/cloud/initialized-nodes",
           "certificates/serving/reported-names",
-          "certificates/serving/approve", // changes the cluster, not the host
           "certificates/recovery-tokens",
-          "certificates/serving/requests",
           "certificates/shared-files",
           "rotation/files",
           "rotation/look",
@@ -149,7 +135,6 @@ final class ScriptsTest {
           "rotation/reissue-tokens",
           "rotation/sign-server",
           "changes/admission",
-          "nodes/drain/budgets",
           "nodes/drain/evict",
           "nodes/drain/replicas",
           "spares/record",

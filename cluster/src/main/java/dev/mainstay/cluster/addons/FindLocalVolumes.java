@@ -1,48 +1,37 @@
 package dev.mainstay.cluster.addons;
 
 import dev.mainstay.cluster.addons.releases.ChartError;
+import dev.mainstay.cluster.api.ApiLists;
+import dev.mainstay.cluster.nodes.data.LocalVolumes;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
-import dev.mainstay.cluster.remote.KeyedLines;
-import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** Finds the PersistentVolumes whose data is on a machine that leaves the cluster. */
 public record FindLocalVolumes(Hosts hosts) {
-  private static final Duration DEADLINE = Duration.ofSeconds(30);
-
   /** One warning for each removed or replaced node that has such volumes. */
   public List<Problem> find(ClusterSpec spec, ClusterFacts facts) {
     List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
     if (facts.removals().isEmpty() || masters.isEmpty()) {
       return List.of();
     }
-    Map<String, List<String>> byNode = byNode(masters);
+    Map<String, List<String>> byNode =
+        LocalVolumes.byNode(
+            new ApiLists(
+                "the volumes on the nodes to be removed", new RemoteScripts(hosts), masters));
     return facts.removals().stream()
         .flatMap(removal ->
             Stream.ofNullable(byNode.get(spec.kubernetesName(removal.node()).value()))
                 .map(volumes -> warning(spec, removal, volumes)))
         .toList();
-  }
-
-  /** The volumes by the name of their Node. Throws if none of {@code masters} can list them. */
-  private Map<String, List<String>> byNode(List<NodeSpec> masters) {
-    return KeyedLines.parse(
-        new Queries(hosts)
-            .require(
-                masters,
-                "the volumes on the nodes to be removed",
-                "addons/local-volumes",
-                List.of(),
-                DEADLINE));
   }
 
   private static Problem warning(ClusterSpec spec, NodeRemoval removal, List<String> volumes) {

@@ -15,6 +15,11 @@ import tools.jackson.databind.node.ObjectNode;
  * @param plural the name of its resource in paths
  */
 public record ApiKind(String apiVersion, String kind, String plural, boolean isNamespaced) {
+  public static final ApiKind NODE = new ApiKind("v1", "Node", "nodes", false);
+  public static final ApiKind POD = new ApiKind("v1", "Pod", "pods", true);
+  public static final ApiKind PERSISTENT_VOLUME =
+      new ApiKind("v1", "PersistentVolume", "persistentvolumes", false);
+
   /** The versions that a CustomResourceDefinition serves. */
   public static List<ApiKind> definedBy(KubeObject crd) {
     JsonNode spec = crd.tree().path("spec");
@@ -63,7 +68,11 @@ public record ApiKind(String apiVersion, String kind, String plural, boolean isN
   }
 
   public String path(ObjectId id) {
-    return path(id.namespace()) + "/" + encode(id.name());
+    return path(id.namespace(), id.name());
+  }
+
+  public String path(String namespace, String name) {
+    return path(namespace) + "/" + encode(name);
   }
 
   /** An object of this kind without any content. */

@@ -46,6 +46,14 @@ public record ApiRequest(String method, String path, String header, String body)
     return send("DELETE", kind.path(live.id()), options);
   }
 
+  /** Deletes an object or a collection, without waiting for its dependents. */
+  public static ApiRequest delete(String path) {
+    return send(
+        "DELETE",
+        path,
+        JsonMapper.shared().createObjectNode().put("propagationPolicy", "Background"));
+  }
+
   /** This request with one more query parameter. */
   public ApiRequest with(String name, String value) {
     return new ApiRequest(

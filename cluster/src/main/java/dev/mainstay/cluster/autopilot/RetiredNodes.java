@@ -1,12 +1,14 @@
 package dev.mainstay.cluster.autopilot;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiLists;
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.plan.Steps;
-import dev.mainstay.cluster.remote.KeyedLines;
-import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ApiScript;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
@@ -17,12 +19,12 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.ssh.Hosts;
-import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The nodes that autopilot has replaced. Their machines keep their data and their credentials, so
@@ -35,6 +37,9 @@ import java.util.stream.Stream;
 record RetiredNodes(List<String> retired, List<String> blocked, List<String> kept) {
   static final String PHASE = "nodes/retire";
 
+  private static final String LABEL = "node-restriction.kubernetes.io/mainstay-retired";
+  private static final String ADMISSION = "/apis/admissionregistration.k8s.io/v1/";
+
   /** Empty if no node can have been retired, or the API is down. */
   static Optional<RetiredNodes> query(Hosts hosts, ClusterState cluster, Logbook logbook) {
     if ((logbook.retired().isEmpty()
@@ -43,31 +48,48 @@ record RetiredNodes(List<String> retired, List<String> blocked, List<String> kep
       return Optional.empty();
     }
     ClusterSpec spec = cluster.spec();
-    Map<String, List<String>> lines =
-        KeyedLines.parse(
-            new Queries(hosts)
-                .require(
-                    Observe.ready(spec, cluster.facts().hosts()),
-                    "the replaced nodes",
-                    "autopilot/retired",
-                    List.of(),
-                    Duration.ofSeconds(30)));
-    return Optional.of(
-        new RetiredNodes(
+    ApiLists api =
+        new ApiLists(
+            "the replaced nodes",
+            new RemoteScripts(hosts),
+            Observe.ready(spec, cluster.facts().hosts()));
+    return Optional.of(query(api, spec, logbook.retired()));
+  }
 
-            // After a rebuild from a backup, only the API knows the names.
-            Stream.concat(
-                    logbook.retired().stream().map(NodeName::new),
-                    lines.values().stream()
-                        .flatMap(List::stream)
-                        .flatMap(node -> spec.nodeNameOf(node).stream()))
-                .distinct()
-                .filter(name -> spec.node(name).isEmpty())
-                .map(name -> name + spec.nodeNames().suffix(spec.domain()))
-                .sorted()
-                .toList(),
-            lines.getOrDefault("blocked", List.of()),
-            lines.getOrDefault("kept", List.of())));
+  /** {@code logged} are the retired nodes that the logbook has. */
+  static RetiredNodes query(ApiLists api, ClusterSpec spec, Collection<String> logged) {
+    List<List<JsonNode>> lists =
+        api.itemsOfEach(
+            Stream.of(
+                    ADMISSION + "validatingadmissionpolicies",
+                    ADMISSION + "validatingadmissionpolicybindings",
+                    ApiKind.NODE.path(""))
+                .map(path -> ApiRequest.listMetadata(path).with("labelSelector", LABEL))
+                .toList());
+    // The policy has no effect without its binding.
+    List<JsonNode> policies = lists.get(1).isEmpty() ? List.of() : lists.get(0);
+    List<String> blocked =
+        policies.stream()
+            .map(policy ->
+                policy.at("/metadata/annotations").path("mainstay.dev/nodes").asString(""))
+            .flatMap(names -> Stream.of(names.split(" ", -1)))
+            .filter(name -> !name.isEmpty())
+            .toList();
+    List<String> kept =
+        lists.get(2).stream().map(node -> node.at("/metadata/name").asString("")).toList();
+    return new RetiredNodes(
+        // After a rebuild from a backup, only the API knows the names.
+        Stream.concat(
+                logged.stream().map(NodeName::new),
+                Stream.concat(blocked.stream(), kept.stream())
+                    .flatMap(node -> spec.nodeNameOf(node).stream()))
+            .distinct()
+            .filter(name -> spec.node(name).isEmpty())
+            .map(name -> name + spec.nodeNames().suffix(spec.domain()))
+            .sorted()
+            .toList(),
+        blocked,
+        kept);
   }
 
   List<Problem> problems() {

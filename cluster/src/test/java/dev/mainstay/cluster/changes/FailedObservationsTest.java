@@ -3,6 +3,8 @@ package dev.mainstay.cluster.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.fixture.FakeApi;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
@@ -35,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,9 +52,9 @@ final class FailedObservationsTest {
   /** A plan without these must warn. The drain itself enforces the first two. */
   private static final Set<String> ADVISORY =
       Set.of(
-          "nodes/drain/budgets",
-          "nodes/drain/lone-pods",
-          "nodes/upgrade/removed-apis",
+          "GET /apis/policy/v1/poddisruptionbudgets",
+          "GET /api/v1/pods",
+          "GET /metrics",
           "outcomes/inspect");
 
   /** These only predict whether a join will succeed. */
@@ -158,6 +161,10 @@ final class FailedObservationsTest {
   private FakeHosts hosts() {
     FakeHosts hosts = new FakeHosts();
     answers.forEach(hosts::answer);
+    hosts
+        .api
+        .list(".*/(poddisruptionbudgets|pods|persistentvolumes)")
+        .answer("GET /metrics", 200, "");
     return hosts;
   }
 
@@ -170,10 +177,23 @@ final class FailedObservationsTest {
             new PlanChanges.Wishes(replaced, Duration.ZERO, Set.of()).inspectingAddons(false));
   }
 
+  /** The name of a script, or the method and path of each API request that it sends. */
+  private static Stream<String> queries(FakeHosts.Ran ran) {
+    return ran.script().equals("api/read")
+        ? FakeApi.requests(ran.stdin()).stream().map(ApiRequest::toString)
+        : Stream.of(ran.script());
+  }
+
   /** Empty if no plan is made. */
   private Optional<Changes> planWith(String script, Function<FakeHosts.Ran, Output> answer)
       throws InterruptedException {
     FakeHosts hosts = hosts();
+    hosts.answer(
+        "api/read",
+        ran ->
+            queries(ran).anyMatch(script::equals)
+                ? answer.apply(ran)
+                : hosts.api.respond(ran.stdin()));
     hosts.answer(script, answer);
     try {
       return Optional.of(plan(hosts));
@@ -197,7 +217,8 @@ final class FailedObservationsTest {
     List<String> expected = Plans.ids(plan(recorder).plan());
     assertThat(expected.toString()).contains(scenario.step);
     boolean replacesPods = scenario == Scenario.UPGRADE || scenario == Scenario.KUBE_PROXY;
-    for (String script : recorder.ran.stream().map(FakeHosts.Ran::script).distinct().toList()) {
+    for (String script :
+        recorder.ran.stream().flatMap(FailedObservationsTest::queries).distinct().toList()) {
       for (Function<FakeHosts.Ran, Output> failure : FAILURES) {
         Optional<Changes> changes = planWith(script, failure);
         assertThat(steps(changes)).as(script).isSubsetOf(expected);

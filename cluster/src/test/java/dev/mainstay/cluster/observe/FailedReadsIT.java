@@ -71,13 +71,8 @@ final class FailedReadsIT extends ScriptSandbox {
       strings = {
         "nodes/settings/edits",
         "changes/admission",
-        "addons/local-volumes",
-        "nodes/data/definitions",
         "lock/members",
-        "observe/deleted-nodes",
-        "nodes/drain/budgets",
-        "nodes/drain/lone-pods",
-        "nodes/upgrade/removed-apis"
+        "observe/deleted-nodes"
       })
   void aQueryFailsIfItsServerDoesNotRespond(String name) throws Exception {
     Result result =

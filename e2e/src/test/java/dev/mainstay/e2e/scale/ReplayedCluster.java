@@ -78,7 +78,7 @@ final class ReplayedCluster {
               .collect(Collectors.joining());
     }
     if (command.contains(API_REQUESTS)) {
-      return start(node, command) + "{}\n--200\n".repeat(20);
+      return start(node, command) + "{\"items\":[]}\n--200\n".repeat(20);
     }
     List<Object> key = List.of(node.name(), Recording.script(command).hashCode());
     String answer = answers.get(key);

@@ -4,7 +4,7 @@ import dev.mainstay.cluster.logins.LoginSource;
 import dev.mainstay.cluster.logins.ReadKeys;
 import dev.mainstay.cluster.nodes.remove.KnownLogins;
 import dev.mainstay.cluster.providers.Provider;
-import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.cluster.servers.Member;
 import dev.mainstay.cluster.servers.OwnServers;
@@ -192,7 +192,7 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
             .sorted(Comparator.comparing(master -> inventory.isDown(master.name())))
             .toList();
     try (Hosts hosts = cluster.connect()) {
-      return query.run(new ServerData(provider, spec, new Queries(hosts), masters));
+      return query.run(new ServerData(provider, spec, new RemoteScripts(hosts), masters));
     }
   }
 

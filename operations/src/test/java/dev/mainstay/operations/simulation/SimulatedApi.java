@@ -1,8 +1,11 @@
 package dev.mainstay.operations.simulation;
 
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.fixture.FakeApi;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.model.Failure;
 import dev.mainstay.operations.simulation.World.Workload;
+import dev.mainstay.ssh.Output;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -124,7 +127,6 @@ record SimulatedApi(World world) {
           world.workloads.stream().map(SimulatedApi::replicas).collect(Collectors.joining());
       case "nodes/drain/expected" ->
           world.node(shortName(arguments.getFirst())).annotations.getOrDefault(EXPECTED, "");
-      case "nodes/data/list" -> items(list(arguments));
       default -> "";
     };
   }
@@ -146,9 +148,20 @@ record SimulatedApi(World world) {
     return lines.toString();
   }
 
-  private Stream<String> list(List<String> arguments) {
+  Output read(String input) {
+    return new FakeApi()
+        .list("/apis/(apps|policy|apiextensions.k8s.io)/v1/\\w+")
+        .list("/api/v1/namespaces/app/persistentvolumeclaims")
+        .answer(
+            "GET /api/v1/(nodes|persistentvolumes|pods|namespaces/app/pods)",
+            request -> items(list(request)))
+        .respond(input);
+  }
+
+  private Stream<String> list(ApiRequest request) {
+    String resource = request.toString().replace("GET /api/v1/", "");
     Stream<Workload> withVolumes = world.workloads.stream().filter(one -> !one.volume.isEmpty());
-    if (arguments.getFirst().equals("persistentvolumes")) {
+    if (resource.equals("persistentvolumes")) {
       return withVolumes.map(one ->
           """
           {"spec": {"claimRef": {"namespace": "app", "name": "%s"}, "local": {}, "nodeAffinity": {"required":
@@ -156,7 +169,7 @@ record SimulatedApi(World world) {
           """
               .formatted(one.name, one.volume + DOMAIN));
     }
-    if (arguments.equals(List.of("pods", "app"))) {
+    if (resource.equals("namespaces/app/pods")) {
       return world.workloads.stream()
           .filter(one -> one.pods.size() < one.replicas)
           .map(one ->
@@ -166,12 +179,12 @@ record SimulatedApi(World world) {
               """
                   .formatted(one.name));
     }
-    return switch (arguments.getFirst()) {
+    return switch (resource) {
       case "nodes" -> nodes();
       case "pods" ->
           withVolumes
               .filter(one ->
-                  !one.pods.isEmpty() && arguments.getLast().endsWith("=" + one.volume + DOMAIN))
+                  !one.pods.isEmpty() && request.path().contains("=" + one.volume + DOMAIN + "&"))
               .map(one ->
                   """
                   {"metadata": {"namespace": "app", "name": "%s-0"},

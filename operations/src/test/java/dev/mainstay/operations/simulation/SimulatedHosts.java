@@ -50,7 +50,7 @@ record SimulatedHosts(World world, Bundle bundle) implements Hosts {
               nodes/join/join nodes/join/joined-worker nodes/join/serve steps/kubeadm-reset
               steps/remove-member steps/apply-manifest steps/delete-nodes steps/register
               steps/members-healthy nodes/labels/change nodes/drain/drain nodes/drain/evict
-              nodes/drain/undrain nodes/drain/replicas nodes/drain/expected nodes/data/list
+              nodes/drain/undrain nodes/drain/replicas nodes/drain/expected api/read
               nodes/remove/retire-master nodes/remove/return-master nodes/remove/remove-members
               nodes/remove/reset etcd/backups etcd/read-backup etcd/receive-backup verify/image
               certificates/recovery-tokens
@@ -160,6 +160,9 @@ record SimulatedHosts(World world, Bundle bundle) implements Hosts {
     SimulatedApi api = new SimulatedApi(world);
     if (script.equals("nodes/drain/drain") && !api.drain(arguments.getFirst())) {
       return new Output(76, "", "    a PodDisruptionBudget allows no eviction");
+    }
+    if (script.equals("api/read")) {
+      return api.read(input);
     }
     if (script.equals("verify/image")) {
       return new Output(1, "", "test pods are not simulated");

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.nodes.data.FindNodeData;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.spares.InspectSpares;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -80,7 +81,7 @@ public final class LiveEvidence implements Evidence {
 
   @Override
   public List<String> localData(NodeSpec node) {
-    return new FindNodeData(new Queries(hosts), masters()).on(spec.kubernetesName(node));
+    return new FindNodeData(new RemoteScripts(hosts), masters()).on(spec.kubernetesName(node));
   }
 
   @Override

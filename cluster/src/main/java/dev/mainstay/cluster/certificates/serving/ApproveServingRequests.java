@@ -15,12 +15,14 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Approves genuine requests for serving certificates until each awaited kubelet has one. */
 record ApproveServingRequests(ClusterSpec spec, RemoteScripts remote, Clock clock) {
@@ -97,30 +99,27 @@ record ApproveServingRequests(ClusterSpec spec, RemoteScripts remote, Clock cloc
   private Optional<Integer> approveOnce(ServingRequests requests, Map<NodeName, String> objections)
       throws InterruptedException {
     for (NodeSpec master : spec.masters()) {
-      try {
-        Output listed = remote.look(master, "certificates/serving/requests", List.of(), DEADLINE);
-        if (!listed.isSuccess()) {
-          continue;
+      RequestObjects objects = new RequestObjects(remote, master);
+      Optional<List<JsonNode>> listed = objects.list();
+      if (listed.isEmpty()) {
+        continue;
+      }
+      Set<String> genuine = new HashSet<>();
+      for (ServingRequests.Pending request : requests.pending(listed.get())) {
+        if (request.isGenuine()) {
+          genuine.add(request.name());
+        } else {
+          objections.put(
+              request.node().name(),
+              " (request %s was not approved, because %s)"
+                  .formatted(request.name(), request.objection()));
         }
-        List<String> genuine = new ArrayList<>();
-        for (ServingRequests.Pending request : requests.pending(listed.stdout())) {
-          if (request.isGenuine()) {
-            genuine.add(request.name());
-          } else {
-            objections.put(
-                request.node().name(),
-                " (request %s was not approved, because %s)"
-                    .formatted(request.name(), request.objection()));
-          }
-        }
-        if (genuine.isEmpty()
-            || remote
-                .tryRun(master, "certificates/serving/approve", genuine, DEADLINE)
-                .isSuccess()) {
-          return Optional.of(genuine.size());
-        }
-      } catch (Failure.Unreachable unreachable) {
-        // any other master can do it
+      }
+      if (objects.approve(
+          listed.get().stream()
+              .filter(item -> genuine.contains(item.at("/metadata/name").asString("")))
+              .toList())) {
+        return Optional.of(genuine.size());
       }
     }
     return Optional.empty();

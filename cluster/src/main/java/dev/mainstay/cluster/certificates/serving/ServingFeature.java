@@ -11,12 +11,14 @@ import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** Approves the serving certificates that kubelets request with {@code serverTLSBootstrap}. */
 public final class ServingFeature implements Feature {
@@ -30,23 +32,25 @@ public final class ServingFeature implements Feature {
   public void observe(Observation observation) {
     PlanInput input = observation.input();
     if (ServingRequests.areEnabled(input.spec())) {
-      String json = read(observation, "certificates/serving/requests");
+      Optional<NodeSpec> master =
+          Observe.ready(input.spec(), input.facts().hosts()).stream().findFirst();
+      RemoteScripts remote = new RemoteScripts(observation.hosts());
+      // If a query fails, nothing that depends on it is approved.
+      List<JsonNode> items =
+          master.flatMap(one -> new RequestObjects(remote, one).list()).orElse(List.of());
       ServingRequests rules = new ServingRequests(input.spec(), input.facts());
       if (rules.expectReportedNames()
-          || !rules.pending(json).stream().allMatch(ServingRequests.Pending::isGenuine)) {
-        rules = rules.with(ReportedNames.parse(read(observation, ReportedNames.SCRIPT)));
+          || !rules.pending(items).stream().allMatch(ServingRequests.Pending::isGenuine)) {
+        rules =
+            rules.with(
+                master
+                    .flatMap(one ->
+                        new Queries(remote).run(one, ReportedNames.SCRIPT, List.of(), DEADLINE))
+                    .map(ReportedNames::parse)
+                    .orElse(ReportedNames.NONE));
       }
-      observation.record(new Requests(rules, rules.pending(json)));
+      observation.record(new Requests(rules, rules.pending(items)));
     }
-  }
-
-  /** Empty if the query fails. Nothing that depends on it is approved then. */
-  private static String read(Observation observation, String script) {
-    return Observe.ready(observation.input().spec(), observation.input().facts().hosts()).stream()
-        .findFirst()
-        .flatMap(
-            master -> new Queries(observation.hosts()).run(master, script, List.of(), DEADLINE))
-        .orElse("");
   }
 
   @Override

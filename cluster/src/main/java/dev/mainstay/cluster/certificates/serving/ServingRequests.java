@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Decides which kubelet serving certificate requests may be approved. A pure function. With {@code
@@ -86,10 +85,10 @@ public final class ServingRequests {
     }
   }
 
-  /** The pending requests in a CertificateSigningRequestList that nodes of the file have made. */
-  List<Pending> pending(String json) {
+  /** The pending requests among {@code items} that nodes of the file have made. */
+  List<Pending> pending(List<JsonNode> items) {
     List<Pending> pending = new ArrayList<>();
-    for (JsonNode item : JsonMapper.shared().readTree(json.isBlank() ? "{}" : json).path("items")) {
+    for (JsonNode item : items) {
       NodeSpec node = nodesByUser.get(item.at("/spec/username").asString(""));
       if (node != null
           && item.at("/status/conditions").isEmpty()

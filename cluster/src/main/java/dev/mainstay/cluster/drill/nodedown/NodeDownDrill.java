@@ -2,13 +2,16 @@ package dev.mainstay.cluster.drill.nodedown;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.drill.DrillError;
 import dev.mainstay.cluster.drill.PlanDrill;
 import dev.mainstay.cluster.drill.RunDrill;
 import dev.mainstay.cluster.drill.Stopwatch;
 import dev.mainstay.cluster.failover.FailoverError;
+import dev.mainstay.cluster.nodes.data.LocalVolumes;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
@@ -73,8 +76,8 @@ public final class NodeDownDrill {
             spec.kubernetesName(target).value(),
             queries.require(
                 spec.masters(), "the running pods", "drill/nodedown/pods", List.of(), TIMEOUT),
-            queries.require(
-                spec.masters(), "the local volumes", "addons/local-volumes", List.of(), TIMEOUT)));
+            LocalVolumes.byNode(
+                new ApiLists("the local volumes", new RemoteScripts(hosts), spec.masters()))));
   }
 
   /**

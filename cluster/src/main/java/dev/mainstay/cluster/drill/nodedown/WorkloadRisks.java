@@ -16,10 +16,10 @@ final class WorkloadRisks {
   private WorkloadRisks() {}
 
   /**
-   * One phrase per risk, from the output of {@code drill/nodedown/pods} and {@code
-   * addons/local-volumes}.
+   * One phrase per risk, from the output of {@code drill/nodedown/pods} and the local volumes by
+   * node.
    */
-  static List<String> of(String node, String pods, String volumes) {
+  static List<String> of(String node, String pods, Map<String, List<String>> volumes) {
     Map<Workload, List<String>> placement = new LinkedHashMap<>();
     for (String line : pods.lines().toList()) {
       String[] words = line.split(" ", 5);
@@ -35,13 +35,9 @@ final class WorkloadRisks {
         risks.add(workload.kind() + " " + workload.name() + ": " + reason(workload, nodes.size()));
       }
     });
-    volumes
-        .lines()
-        .filter(line -> line.startsWith(node + " "))
+    volumes.getOrDefault(node, List.of()).stream()
         .distinct()
-        .forEach(line ->
-            risks.add(
-                "Volume" + line.substring(node.length()) + ": its data is only on this node"));
+        .forEach(volume -> risks.add("Volume " + volume + ": its data is only on this node"));
     return risks;
   }
 

@@ -1,5 +1,9 @@
 package dev.mainstay.cluster.hosts.containerd;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeClient;
+import dev.mainstay.cluster.api.Manifests;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -12,7 +16,6 @@ import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.RuntimeSpec;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,9 +30,11 @@ import java.util.stream.Stream;
 public final class RuntimeClasses {
   public static final String PHASE = "cluster/runtimes";
 
+  private static final ApiKind KIND =
+      new ApiKind("node.k8s.io/v1", "RuntimeClass", "runtimeclasses", false);
+
   private static final String CLASS =
       """
-      ---
       apiVersion: node.k8s.io/v1
       kind: RuntimeClass
       metadata: {name: "NAME", labels: {app.kubernetes.io/managed-by: mainstay}}
@@ -41,17 +46,18 @@ public final class RuntimeClasses {
   public record Change(Set<String> created, Set<String> deleted) implements RunnableAction {
     @Override
     public boolean run(StepContext context, Progress progress) throws InterruptedException {
-      String manifest =
-          created.stream()
-              .map(name ->
-                  CLASS.replace("NAME", name).replace("LABEL", RuntimeSpec.LABEL_PREFIX + name))
-              .collect(Collectors.joining());
-      context.feedMaster(
-          "changing RuntimeClasses",
-          "hosts/containerd/runtime-classes",
-          _ -> manifest,
-          List.copyOf(deleted));
+      KubeClient api = context.api("changing RuntimeClasses");
+      api.change(created.stream().map(Change::apply).toList());
+      api.change(deleted.stream().map(name -> ApiRequest.delete(KIND.path("", name))).toList());
       return true;
+    }
+
+    private static ApiRequest apply(String name) {
+      String manifest =
+          CLASS.replace("NAME", name).replace("LABEL", RuntimeSpec.LABEL_PREFIX + name);
+      return ApiRequest.patch(
+              KIND.path("", name), "apply-patch+yaml", Manifests.documents(manifest).getFirst())
+          .with("fieldManager", "mainstay");
     }
   }
 

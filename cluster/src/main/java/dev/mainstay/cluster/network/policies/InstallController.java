@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.network.policies;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiLists;
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.RunnableAction;
@@ -11,18 +14,17 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** Applies the controller's manifest, and waits until it has synchronized on {@code nodes}. */
 public record InstallController(PolicyManifest manifest, List<NodeSpec> nodes)
     implements RunnableAction {
-  private static final Duration SHORT = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final int NODES_SHOWN = 10;
 
@@ -40,23 +42,18 @@ public record InstallController(PolicyManifest manifest, List<NodeSpec> nodes)
 
   private void await(StepContext context, Progress progress) throws InterruptedException {
     RemoteScripts remote = context.remote();
-    List<String> selector =
-        List.of(
-            "k8s-app=%s,%s=%s"
-                .formatted(PolicyManifest.NAME, ClusterApi.Workload.DIGEST, manifest.digest()));
     Wait.Result<Boolean> result =
         remote
             .waitUpTo(VerifyCluster.LIMIT)
             .every(PAUSE)
             .reporting(where -> progress.at("waiting for the controller on " + where))
             .until(() -> {
-              Output pods =
-                  remote.look(
-                      context.controlPlane().readyMaster(),
-                      "network/policies/pods",
-                      selector,
-                      SHORT);
-              List<String> waiting = waiting(context.spec(), nodes, pods.stdout());
+              ApiLists api =
+                  new ApiLists(
+                      "the NetworkPolicy controller",
+                      remote,
+                      List.of(context.controlPlane().readyMaster()));
+              List<String> waiting = waiting(api, context.spec());
               return waiting.isEmpty() ? Wait.done() : Wait.pending(summary(waiting));
             });
     if (result.state() == Wait.State.STOPPED) {
@@ -81,21 +78,33 @@ public record InstallController(PolicyManifest manifest, List<NodeSpec> nodes)
             : "");
   }
 
-  /**
-   * Each of {@code nodes} without a ready pod in the output of {@code pods.sh}, with the reason.
-   */
-  static List<String> waiting(ClusterSpec spec, List<NodeSpec> nodes, String pods) {
+  /** Each of {@code nodes} that is not known to have a ready pod, with the reason. */
+  List<String> waiting(ApiLists api, ClusterSpec spec) {
+    String selector =
+        "k8s-app=%s,%s=%s"
+            .formatted(PolicyManifest.NAME, ClusterApi.Workload.DIGEST, manifest.digest());
+    List<JsonNode> pods;
+    try {
+      pods =
+          api.items(
+              ApiRequest.get(ApiKind.POD.path("kube-system")).with("labelSelector", selector));
+    } catch (Failure unknown) {
+      return nodes.stream().map(node -> node.name() + " (the API did not list the pods)").toList();
+    }
     Set<String> ready = new HashSet<>();
     Map<String, String> reasons = new HashMap<>();
-    pods.lines()
-        .map(line -> line.split(" ", 3))
-        .filter(words -> words.length == 3)
-        .forEach(words -> {
-          reasons.put(words[0], words[2].isEmpty() ? "starting" : words[2]);
-          if (words[1].equals("True")) {
-            ready.add(words[0]);
-          }
-        });
+    for (JsonNode pod : pods) {
+      String node = pod.at("/spec/nodeName").asString("");
+      reasons.put(
+          node, pod.at("/status/containerStatuses/0/state/waiting/reason").asString("starting"));
+      if (pod.at("/status/conditions")
+          .valueStream()
+          .anyMatch(one ->
+              one.path("type").asString("").equals("Ready")
+                  && one.path("status").asString("").equals("True"))) {
+        ready.add(node);
+      }
+    }
     return nodes.stream()
         .filter(node -> !ready.contains(spec.kubernetesName(node).value()))
         .map(node ->

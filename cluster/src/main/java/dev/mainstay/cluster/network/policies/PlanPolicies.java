@@ -8,7 +8,6 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.steps.ApiScript;
 import dev.mainstay.cluster.steps.NodeScript;
 import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Disruption;
@@ -85,8 +84,7 @@ public record PlanPolicies(ClusterSpec spec, ClusterFacts facts, Bundle bundle, 
                     "",
                     "stop enforcing NetworkPolicies: delete the policy controller",
                     draft.ids(),
-                    new ApiScript(
-                        "deleting the NetworkPolicy controller", "network/policies/remove", name)))
+                    new RemoveController()))
             : draft.ids();
     for (NodeSpec node : dirty) {
       add(

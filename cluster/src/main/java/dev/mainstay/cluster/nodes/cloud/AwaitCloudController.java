@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.nodes.cloud;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.nodes.cloud.state.CloudError;
 import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
 import dev.mainstay.cluster.steps.RunnableAction;
@@ -20,7 +23,6 @@ import java.util.stream.Collectors;
 /** Waits until the cloud controller manager has removed the taint from new Nodes. */
 record AwaitCloudController(List<NodeSpec> nodes) implements RunnableAction {
   private static final Duration PAUSE = Duration.ofMillis(500);
-  private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   /**
    * Returns false, because waiting changes nothing.
@@ -37,7 +39,12 @@ record AwaitCloudController(List<NodeSpec> nodes) implements RunnableAction {
             .every(PAUSE)
             .reporting(names -> progress.at("still waiting for " + names))
             .until(() -> {
-              Set<String> initialized = initialized(context);
+              Set<String> initialized =
+                  initialized(
+                      context.api("checking the new Nodes"),
+                      waiting.stream()
+                          .map(node -> context.spec().kubernetesName(node).value())
+                          .toList());
               waiting.removeIf(
                   node -> initialized.contains(context.spec().kubernetesName(node).value()));
               return waiting.isEmpty() ? Wait.done() : Wait.pending(names(waiting));
@@ -57,16 +64,17 @@ record AwaitCloudController(List<NodeSpec> nodes) implements RunnableAction {
     return false;
   }
 
-  private static Set<String> initialized(StepContext context) throws InterruptedException {
-    return context
-        .remote()
-        .look(
-            context.controlPlane().readyMaster(),
-            "nodes/cloud/initialized-nodes",
-            List.of(CloudNodes.TAINT),
-            DEADLINE)
-        .stdout()
-        .lines()
+  /** Those of {@code nodes} that are known to exist without the taint. */
+  static Set<String> initialized(KubeClient api, List<String> nodes) throws InterruptedException {
+    return api
+        .tryRead(nodes.stream().map(node -> ApiRequest.get(ApiKind.NODE.path("", node))).toList())
+        .byRequest()
+        .values()
+        .stream()
+        .flatMap(response -> response.object().stream())
+        .filter(
+            node -> !node.at("/spec/taints").findValuesAsString("key").contains(CloudNodes.TAINT))
+        .map(node -> node.at("/metadata/name").asString(""))
         .collect(Collectors.toSet());
   }
 

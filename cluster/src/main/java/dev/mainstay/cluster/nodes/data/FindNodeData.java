@@ -1,14 +1,22 @@
 package dev.mainstay.cluster.nodes.data;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiLists;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Finds the data on the nodes' own disks, from the objects that refer to them. A node need not
@@ -18,11 +26,21 @@ import org.jspecify.annotations.Nullable;
  * all masters.
  */
 public final class FindNodeData {
-  private final ListObjects objects;
-  private @Nullable List<String> customResources;
+  private static final String SUBJECT = "the data on the node";
+  private static final String DEFINITIONS =
+      "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+  private static final ApiKind CLAIM =
+      new ApiKind("v1", "PersistentVolumeClaim", "persistentvolumeclaims", true);
+  private static final ApiKind DEPLOYMENT =
+      new ApiKind("apps/v1", "Deployment", "deployments", true);
+  private static final ApiKind STATEFUL_SET =
+      new ApiKind("apps/v1", "StatefulSet", "statefulsets", true);
 
-  public FindNodeData(Queries queries, List<NodeSpec> masters) {
-    objects = new ListObjects(queries, masters, "the data on the node");
+  private final ApiLists api;
+  private final Map<ApiRequest, List<JsonNode>> lists = new HashMap<>();
+
+  public FindNodeData(RemoteScripts remote, List<NodeSpec> masters) {
+    api = new ApiLists(SUBJECT, remote, masters);
   }
 
   /**
@@ -30,33 +48,75 @@ public final class FindNodeData {
    * is none.
    */
   public List<String> on(KubernetesName node) {
-    NodeIdentifiers target = new NodeIdentifiers(node.value(), objects.of("nodes"));
-    NodeVolumes volumes = new NodeVolumes(target, objects.of("persistentvolumes"));
+    NodeIdentifiers target = new NodeIdentifiers(node.value(), list("", ApiKind.NODE));
+    NodeVolumes volumes = new NodeVolumes(target, list("", ApiKind.PERSISTENT_VOLUME));
     List<String> found = new ArrayList<>(volumes.pinned());
     for (String namespace : volumes.namespacesOfUnpinned()) {
-      found.addAll(
-          volumes.unpinned(namespace, objects.of("persistentvolumeclaims,pods", namespace)));
+      found.addAll(volumes.unpinned(namespace, list(namespace, CLAIM, ApiKind.POD)));
     }
-    found.addAll(NodeStorage.ofWorkloads(target, objects.of("deployments.apps,statefulsets.apps")));
-    if (customResources == null) {
-      customResources = NodeStorage.resourcesAmong(objects.definitions());
-    }
-    for (String resource : customResources) {
-      found.addAll(NodeStorage.ofResource(target, resource, objects.of(resource)));
+    found.addAll(NodeStorage.ofWorkloads(target, list("", DEPLOYMENT, STATEFUL_SET)));
+    // The schemas of all CRDs would be large.
+    for (JsonNode definition : list(ApiRequest.listMetadata(DEFINITIONS))) {
+      String resource = definition.at("/metadata/name").asString("");
+      if (NodeStorage.mayDescribeData(resource)) {
+        found.addAll(NodeStorage.ofResource(target, resource, list("", kindOf(resource))));
+      }
     }
     return found.stream().distinct().toList();
   }
 
   /** The pods that such data ties to the node, as {@code NAMESPACE/NAME}. */
   public Set<String> tiedPods(KubernetesName node) {
-    NodeIdentifiers target = new NodeIdentifiers(node.value(), objects.of("nodes"));
-    NodeVolumes volumes = new NodeVolumes(target, objects.of("persistentvolumes"));
-    return objects.of("pods", "", "spec.nodeName=" + node.value()).stream()
+    NodeIdentifiers target = new NodeIdentifiers(node.value(), list("", ApiKind.NODE));
+    NodeVolumes volumes = new NodeVolumes(target, list("", ApiKind.PERSISTENT_VOLUME));
+    return list(
+            ApiRequest.get(ApiKind.POD.path(""))
+                .with("fieldSelector", "spec.nodeName=" + node.value()))
+        .stream()
         .filter(pod -> volumes.pins(pod) || NodeStorage.pins(target, pod))
         .map(pod ->
             pod.at("/metadata/namespace").asString("")
                 + "/"
                 + pod.at("/metadata/name").asString(""))
         .collect(Collectors.toSet());
+  }
+
+  /**
+   * Prefers the stored version, which needs no conversion webhook. That may run on the dead node.
+   */
+  private ApiKind kindOf(String resource) {
+    for (JsonNode definition :
+        list(ApiRequest.get(DEFINITIONS).with("fieldSelector", "metadata.name=" + resource))) {
+      List<String> stored =
+          definition
+              .at("/spec/versions")
+              .valueStream()
+              .filter(version -> version.path("storage").asBoolean(false))
+              .map(version -> version.path("name").asString(""))
+              .toList();
+      List<ApiKind> served = ApiKind.definedBy(KubeObject.of(definition));
+      if (!served.isEmpty()) {
+        return served.stream()
+            .filter(kind -> stored.contains(kind.version()))
+            .findFirst()
+            .orElseGet(served::getLast);
+      }
+    }
+    throw Queries.failed(SUBJECT, "the API server does not serve " + resource);
+  }
+
+  /** The objects of {@code kinds} in one namespace, or in all if it is empty. Each has its kind. */
+  private List<JsonNode> list(String namespace, ApiKind... kinds) {
+    List<JsonNode> objects = new ArrayList<>();
+    for (ApiKind kind : kinds) {
+      for (JsonNode item : list(ApiRequest.get(kind.path(namespace)))) {
+        objects.add(((ObjectNode) item).put("kind", kind.kind()));
+      }
+    }
+    return objects;
+  }
+
+  private List<JsonNode> list(ApiRequest request) {
+    return lists.computeIfAbsent(request, api::items);
   }
 }

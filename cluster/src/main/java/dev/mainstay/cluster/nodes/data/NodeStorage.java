@@ -46,13 +46,9 @@ final class NodeStorage {
 
   private NodeStorage() {}
 
-  /** The custom resources that may describe data, from the output of {@code definitions.sh}. */
-  static List<String> resourcesAmong(String definitions) {
-    return definitions
-        .lines()
-        .map(line -> line.split(" ", 2)[0])
-        .filter(name -> name.equals(LINSTOR) || RESOURCES.matcher(name).matches())
-        .toList();
+  /** {@code resource} is the name of a CustomResourceDefinition. */
+  static boolean mayDescribeData(String resource) {
+    return resource.equals(LINSTOR) || RESOURCES.matcher(resource).matches();
   }
 
   /** One phrase if any of the {@code objects} of {@code resource} is on the node. */

@@ -1,7 +1,12 @@
 package dev.mainstay.cluster.nodes.details;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.remote.GoJson;
-import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What {@code api.sh} has found. The records follow the JSON of Kubernetes. */
+/** A Node and its pods. The records follow the JSON of Kubernetes. */
 record ApiView(Node node, List<Pod> pods) {
   record Node(Spec spec, Status status) {}
 
@@ -64,19 +69,20 @@ record ApiView(Node node, List<Pod> pods) {
     }
   }
 
-  /** Empty if the output is incomplete. */
-  static Optional<ApiView> parse(String output) {
-    Map<String, List<String>> lines = KeyedLines.parse(output);
-    return document(lines, "node", Node.class)
-        .flatMap(node ->
-            document(lines, "pods", Pods.class).map(pods -> new ApiView(node, pods.items())));
-  }
-
-  static <T> Optional<T> document(Map<String, List<String>> lines, String key, Class<T> type) {
-    return lines.getOrDefault(key, List.of()).stream()
-        .filter(json -> !json.isEmpty())
-        .findFirst()
-        .flatMap(json -> GoJson.tryRead(json, type));
+  /** Throws {@link Failure} if the Node or its pods cannot be read. */
+  static ApiView query(KubeClient api, KubernetesName node) throws InterruptedException {
+    List<ApiResponse> responses =
+        api.read(
+            List.of(
+                ApiRequest.get(ApiKind.NODE.path("", node.value())),
+                // The API server's cache has an index by node, whereas etcd would have to return
+                // every pod.
+                ApiRequest.get(ApiKind.POD.path(""))
+                    .with("resourceVersion", "0")
+                    .with("fieldSelector", "spec.nodeName=" + node.value())));
+    return new ApiView(
+        GoJson.read(api.require(responses.getFirst()), Node.class),
+        GoJson.read(api.require(responses.getLast()), Pods.class).items());
   }
 
   NodeDetails.NodeObject object() {

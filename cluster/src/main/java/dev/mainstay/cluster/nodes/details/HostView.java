@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.nodes.details;
 
+import dev.mainstay.cluster.remote.GoJson;
 import dev.mainstay.cluster.remote.KeyedLines;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,11 @@ record HostView(NodeDetails.HostUsage usage, Optional<List<Container>> container
                           new NodeDetails.Space(
                               disk[2], bytes(disk[0]), bytes(disk[0]) + bytes(disk[1])))
                       .toList()),
-              ApiView.document(lines, "containers", Containers.class).map(Containers::containers)));
+              lines.getOrDefault("containers", List.of()).stream()
+                  .filter(json -> !json.isEmpty())
+                  .findFirst()
+                  .flatMap(json -> GoJson.tryRead(json, Containers.class))
+                  .map(Containers::containers)));
     } catch (NumberFormatException incomplete) {
       return Optional.empty();
     }

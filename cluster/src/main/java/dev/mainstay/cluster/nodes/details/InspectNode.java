@@ -1,7 +1,11 @@
 package dev.mainstay.cluster.nodes.details;
 
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
@@ -12,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,29 +25,25 @@ import java.util.stream.Stream;
  */
 public record InspectNode(Hosts hosts) {
   private static final Duration DEADLINE = Duration.ofSeconds(20);
+  private static final Duration API_TIMEOUT = Duration.ofSeconds(10);
+  private static final String API_SUBJECT = "the Node in the API";
 
   /** {@code error} says why there is no value. */
-  private record Answer<T>(Optional<T> value, String error) {}
+  private record Answer<T>(Optional<T> value, String error) {
+    static <T> Answer<T> of(Exception failed) {
+      return new Answer<>(Optional.empty(), String.valueOf(failed.getMessage()));
+    }
+  }
 
   public NodeDetails inspect(ClusterSpec spec, NodeSpec node) throws InterruptedException {
     BlockingQueue<Answer<ApiView>> answers = new LinkedBlockingQueue<>();
-    List<String> name = List.of(spec.kubernetesName(node).value());
+    KubernetesName name = spec.kubernetesName(node);
     List<Thread> queries =
         spec.masters().stream()
-            .map(master ->
-                Thread.ofVirtual()
-                    .start(() ->
-                        answers.add(
-                            query(
-                                master,
-                                "the Node in the API",
-                                "nodes/details/api",
-                                name,
-                                ApiView::parse))))
+            .map(master -> Thread.ofVirtual().start(() -> answers.add(queryApi(master, name))))
             .toList();
     try {
-      Answer<HostView> host =
-          query(node, "the host", "nodes/details/host", List.of(), HostView::parse);
+      Answer<HostView> host = queryHost(node);
       Answer<ApiView> api = answers.take();
       for (int left = queries.size() - 1; left > 0 && api.value().isEmpty(); left--) {
         api = answers.take();
@@ -55,20 +54,27 @@ public record InspectNode(Hosts hosts) {
     }
   }
 
-  private <T> Answer<T> query(
-      NodeSpec node,
-      String subject,
-      String script,
-      List<String> arguments,
-      Function<String, Optional<T>> parser) {
+  private Answer<ApiView> queryApi(NodeSpec master, KubernetesName name) {
+    try {
+      KubeClient api = KubeClient.checking(API_SUBJECT, new RemoteScripts(hosts), List.of(master));
+      return new Answer<>(Optional.of(ApiView.query(api.within(API_TIMEOUT), name)), "");
+    } catch (Failure.Unreachable down) {
+      return Answer.of(Queries.failed(API_SUBJECT, String.valueOf(down.getMessage())));
+    } catch (RuntimeException | InterruptedException failed) {
+      // Every query must yield an answer, because the caller counts them.
+      return Answer.of(failed);
+    }
+  }
+
+  private Answer<HostView> queryHost(NodeSpec node) {
     try {
       return new Answer<>(
-          parser.apply(
-              new Queries(hosts).require(List.of(node), subject, script, arguments, DEADLINE)),
-          "could not check " + subject + ": the response is incomplete");
+          HostView.parse(
+              new Queries(hosts)
+                  .require(List.of(node), "the host", "nodes/details/host", List.of(), DEADLINE)),
+          "could not check the host: the response is incomplete");
     } catch (RuntimeException failed) {
-      // Every query must yield an answer, because the caller counts them.
-      return new Answer<>(Optional.empty(), String.valueOf(failed.getMessage()));
+      return Answer.of(failed);
     }
   }
 

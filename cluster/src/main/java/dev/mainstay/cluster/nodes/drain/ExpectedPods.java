@@ -1,19 +1,22 @@
 package dev.mainstay.cluster.nodes.drain;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiLists;
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.nodes.data.FindNodeData;
-import dev.mainstay.cluster.nodes.data.ListObjects;
-import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -32,8 +35,7 @@ record ExpectedPods(RemoteScripts remote, ControlPlane controlPlane, KubernetesN
    * data is deleted with the server are not expected.
    */
   Map<String, Integer> record(List<Replicas> workloads) throws InterruptedException {
-    Set<String> tied =
-        new FindNodeData(new Queries(remote), List.of(controlPlane.readyMaster())).tiedPods(node);
+    Set<String> tied = new FindNodeData(remote, List.of(controlPlane.readyMaster())).tiedPods(node);
     Map<String, Integer> expected = new TreeMap<>();
     for (String entry : run(List.of(node.value())).strip().split(" ", -1)) {
       if (entry.matches("[^=]+=\\d{1,9}")) {
@@ -71,20 +73,24 @@ record ExpectedPods(RemoteScripts remote, ControlPlane controlPlane, KubernetesN
 
   /** A line for each workload, which says why one of its pods is not ready. */
   String explain(List<Replicas> workloads) throws InterruptedException {
-    ListObjects objects =
-        new ListObjects(new Queries(remote), List.of(controlPlane.readyMaster()), "the pods");
+    ApiLists api = new ApiLists("the pods", remote, List.of(controlPlane.readyMaster()));
+    Map<String, List<JsonNode>> listed = new HashMap<>();
+    Function<String, List<JsonNode>> podsIn =
+        namespace ->
+            listed.computeIfAbsent(
+                namespace, _ -> api.items(ApiRequest.get(ApiKind.POD.path(namespace))));
     List<String> lines = new ArrayList<>();
     for (Replicas one : workloads) {
       lines.add(
-          "  " + one.workload() + (lines.size() < MAX_EXPLAINED ? ": " + why(objects, one) : ""));
+          "  " + one.workload() + (lines.size() < MAX_EXPLAINED ? ": " + why(podsIn, one) : ""));
     }
     return String.join("\n", lines);
   }
 
-  private static String why(ListObjects objects, Replicas workload) {
+  private static String why(Function<String, List<JsonNode>> podsIn, Replicas workload) {
     String[] parts = workload.workload().split("/", 3);
     try {
-      return objects.of("pods", parts[0]).stream()
+      return podsIn.apply(parts[0]).stream()
           .filter(pod -> !pod.at("/metadata/deletionTimestamp").isString())
           .filter(pod ->
               pod.at("/metadata/ownerReferences")

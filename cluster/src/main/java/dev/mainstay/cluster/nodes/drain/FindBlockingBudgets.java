@@ -1,20 +1,22 @@
 package dev.mainstay.cluster.nodes.drain;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiLists;
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /**
  * Finds, before a run starts, the pods that a drain cannot evict because of a PodDisruptionBudget.
@@ -30,8 +31,7 @@ import tools.jackson.databind.ObjectMapper;
  * https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/
  */
 public record FindBlockingBudgets(Hosts hosts) {
-  private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration DEADLINE = Duration.ofMinutes(1);
+  private static final String SUBJECT = "whether PodDisruptionBudgets block a drain";
   private static final int PODS_SHOWN = 3;
 
   /** A warning for each budget that blocks a drain in {@code plan}, per node. */
@@ -44,48 +44,51 @@ public record FindBlockingBudgets(Hosts hosts) {
             .distinct()
             .toList();
     List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
-    return drained.isEmpty() || masters.isEmpty()
-        ? List.of()
-        : new Queries(hosts)
-            .run(masters.getFirst(), "nodes/drain/budgets", drained, DEADLINE)
-            .map(FindBlockingBudgets::problems)
-            .orElse(
-                List.of(
-                    Queries.unchecked("cluster", "whether PodDisruptionBudgets block a drain")));
+    if (drained.isEmpty() || masters.isEmpty()) {
+      return List.of();
+    }
+    try {
+      return problems(new ApiLists(SUBJECT, new RemoteScripts(hosts), masters), drained);
+    } catch (Failure unknown) {
+      return List.of(Queries.unchecked("cluster", SUBJECT));
+    }
   }
 
   /** The reason why pods on a node cannot be evicted. */
   private record Obstacle(String node, String reason, String advice) {}
 
-  /** Reads what {@code budgets.sh} printed: pure. */
-  static List<Problem> problems(String output) {
-    Map<String, List<JsonNode>> budgets = new HashMap<>();
-    Map<Obstacle, List<String>> blocked = new LinkedHashMap<>();
-    for (String line : output.lines().toList()) {
-      String[] words = line.split(" ", 7);
-      if (words[0].equals("budgets") && words.length == 2) {
-        for (JsonNode budget : JSON.readTree(Base64.getDecoder().decode(words[1])).path("items")) {
-          budgets
-              .computeIfAbsent(
-                  budget.at("/metadata/namespace").asString(""), _ -> new ArrayList<>())
-              .add(budget);
-        }
-      } else if (words[0].equals("pod")
-          && words.length == 7
-          // a drain leaves these pods where they are
-          && !Set.of("=DaemonSet", "=Node").contains(words[5])) {
-        JsonNode labels = JSON.readTree(words[6].isBlank() ? "{}" : words[6]);
-        List<JsonNode> its =
-            budgets.getOrDefault(words[2], List.of()).stream()
-                .filter(budget -> selects(budget.at("/spec/selector"), labels))
-                .toList();
-        obstacle(words[1].split("[.]", 2)[0], its, words[4].equals("=True"))
-            .ifPresent(obstacle ->
-                blocked
-                    .computeIfAbsent(obstacle, _ -> new ArrayList<>())
-                    .add(words[2] + "/" + words[3]));
-      }
+  /** {@code nodes} are the names of Node objects. */
+  static List<Problem> problems(ApiLists api, List<String> nodes) {
+    Map<String, List<JsonNode>> budgets =
+        api.items(ApiRequest.get("/apis/policy/v1/poddisruptionbudgets")).stream()
+            .collect(
+                Collectors.groupingBy(budget -> budget.at("/metadata/namespace").asString("")));
+    if (budgets.isEmpty()) {
+      return List.of();
     }
+    Map<Obstacle, List<String>> blocked = new LinkedHashMap<>();
+    NodePods.forEach(
+        api,
+        nodes,
+        ApiRequest.get(ApiKind.POD.path("")),
+        "status.phase=Running",
+        (node, pod) -> {
+          // a drain leaves these pods where they are
+          if (Set.of("DaemonSet", "Node")
+              .contains(pod.at("/metadata/ownerReferences/0/kind").asString(""))) {
+            return;
+          }
+          List<JsonNode> its =
+              budgets.getOrDefault(pod.at("/metadata/namespace").asString(""), List.of()).stream()
+                  .filter(
+                      budget -> selects(budget.at("/spec/selector"), pod.at("/metadata/labels")))
+                  .toList();
+          obstacle(node.split("[.]", 2)[0], its, isReady(pod))
+              .ifPresent(obstacle ->
+                  blocked
+                      .computeIfAbsent(obstacle, _ -> new ArrayList<>())
+                      .add(NodePods.name(pod)));
+        });
     List<Problem> problems = new ArrayList<>();
     blocked.forEach((obstacle, pods) ->
         problems.add(
@@ -101,6 +104,14 @@ public record FindBlockingBudgets(Hosts hosts) {
                             : ""),
                 obstacle.advice())));
     return problems;
+  }
+
+  private static boolean isReady(JsonNode pod) {
+    return pod.at("/status/conditions")
+        .valueStream()
+        .anyMatch(one ->
+            one.path("type").asString("").equals("Ready")
+                && one.path("status").asString("").equals("True"));
   }
 
   private static Optional<Obstacle> obstacle(String node, List<JsonNode> budgets, boolean isReady) {

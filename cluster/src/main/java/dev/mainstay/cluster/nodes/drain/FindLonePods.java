@@ -1,28 +1,31 @@
 package dev.mainstay.cluster.nodes.drain;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiLists;
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * Finds, before a run starts, the pods that block a drain because no controller would recreate
  * them.
  */
 public record FindLonePods(Hosts hosts) {
-  private static final Duration SHORT = Duration.ofSeconds(30);
+  private static final String SUBJECT = "whether pods without a controller block a drain";
 
   /** A warning for each node that {@code plan} drains and that has such pods. */
   public List<Problem> find(ClusterSpec spec, ClusterFacts facts, Plan<Action> plan)
@@ -35,31 +38,41 @@ public record FindLonePods(Hosts hosts) {
     if (drained.isEmpty() || masters.isEmpty()) {
       return List.of();
     }
-    Optional<String> said =
-        new Queries(hosts)
-            .run(masters.getFirst(), "nodes/drain/lone-pods", List.copyOf(drained.keySet()), SHORT);
-    if (said.isEmpty()) {
-      return List.of(
-          Queries.unchecked("cluster", "whether pods without a controller block a drain"));
+    Map<String, List<String>> lone;
+    try {
+      lone =
+          byNode(
+              new ApiLists(SUBJECT, new RemoteScripts(hosts), masters),
+              List.copyOf(drained.keySet()));
+    } catch (Failure unknown) {
+      return List.of(Queries.unchecked("cluster", SUBJECT));
     }
-    return said
-        .get()
-        .lines()
-        .map(line -> line.split(" ", 2))
-        .collect(
-            Collectors.groupingBy(
-                words -> words[0],
-                TreeMap::new,
-                Collectors.mapping(words -> words[1], Collectors.joining(", "))))
-        .entrySet()
-        .stream()
+    return lone.entrySet().stream()
         .map(entry ->
             Problem.warning(
                 PlanError.PODS_WITHOUT_CONTROLLER,
                 drained.getOrDefault(entry.getKey(), entry.getKey()),
-                "the drain will be blocked by pods that have no controller: " + entry.getValue(),
+                "the drain will be blocked by pods that have no controller: "
+                    + String.join(", ", entry.getValue()),
                 "Without a controller, nothing would recreate these pods on another node. Delete"
                     + " them, or run them in a Deployment."))
         .toList();
+  }
+
+  /** The pods without an owner that have neither exited nor been deleted. */
+  static Map<String, List<String>> byNode(ApiLists api, List<String> nodes) {
+    Map<String, List<String>> lone = new TreeMap<>();
+    NodePods.forEach(
+        api,
+        nodes,
+        ApiRequest.listMetadata(ApiKind.POD.path("")),
+        "status.phase!=Succeeded,status.phase!=Failed",
+        (node, pod) -> {
+          if (pod.at("/metadata/ownerReferences").isEmpty()
+              && !pod.at("/metadata/deletionTimestamp").isString()) {
+            lone.computeIfAbsent(node, _ -> new ArrayList<>()).add(NodePods.name(pod));
+          }
+        });
+    return lone;
   }
 }

@@ -1,20 +1,27 @@
 package dev.mainstay.cluster.nodes.upgrade;
 
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
-import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Finds the APIs that clients still use and that the target version has removed. */
 public record FindRemovedApis(Hosts hosts) {
   private static final int WINDOW = 16;
-  private static final Duration SHORT = Duration.ofSeconds(30);
+  private static final String SUBJECT = "whether clients use removed APIs";
+  private static final String METRIC = "apiserver_requested_deprecated_apis{";
+  private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
 
   /** A warning for each of them; nothing is asked where no master gets another version. */
   public List<Problem> find(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
@@ -34,23 +41,42 @@ public record FindRemovedApis(Hosts hosts) {
   }
 
   /** Each apiserver knows what it was asked for itself. */
-  private List<Problem> ask(NodeSpec master, KubernetesVersion version) {
-    return new Queries(hosts)
-        .run(master, "nodes/upgrade/removed-apis", List.of(), SHORT)
-        .map(said -> problems(said, version))
-        .orElse(
-            List.of(Queries.unchecked(master.name().value(), "whether clients use removed APIs")));
+  List<Problem> ask(NodeSpec master, KubernetesVersion version) throws InterruptedException {
+    ApiRequest request = ApiRequest.get("/metrics");
+    ApiResponse metrics =
+        KubeClient.checking(SUBJECT, new RemoteScripts(hosts), List.of(master))
+            .tryRead(List.of(request))
+            .to(request);
+    return metrics.status() == 200
+        ? problems(metrics.text(), version)
+        : List.of(Queries.unchecked(master.name().value(), SUBJECT));
   }
 
-  /** What {@code removed-apis.sh} said, as far as it is about {@code version}. */
-  static List<Problem> problems(String said, KubernetesVersion version) {
-    return said.lines()
-        .map(line -> line.split(" ", -1))
-        .filter(words -> words.length == 3 && isGone(words[2], version))
-        .map(words ->
+  /**
+   * A warning for each API in the API server's {@code metrics} that {@code version} has removed.
+   */
+  static List<Problem> problems(String metrics, KubernetesVersion version) {
+    return metrics
+        .lines()
+        .filter(line -> line.startsWith(METRIC))
+        .map(line ->
+            LABEL
+                .matcher(line)
+                .results()
+                .collect(Collectors.toMap(label -> label.group(1), label -> label.group(2))))
+        .filter(labels -> isGone(labels.getOrDefault("removed_release", ""), version))
+        .map(labels ->
+            "%s/%s %s"
+                .formatted(
+                    labels.getOrDefault("group", ""),
+                    labels.getOrDefault("version", ""),
+                    labels.getOrDefault("resource", "")))
+        .distinct()
+        .sorted()
+        .map(api ->
             Problem.warning(
                 UpgradeError.REMOVED_API_IN_USE,
-                words[0].replaceFirst("^/", "") + " " + words[1],
+                api.replaceFirst("^/", ""),
                 "clients still use this API, which Kubernetes 1.%d no longer serves"
                     .formatted(version.minor()),
                 "Migrate the clients to the replacement API before you upgrade. See"

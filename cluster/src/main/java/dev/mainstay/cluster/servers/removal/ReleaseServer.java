@@ -7,7 +7,6 @@ import dev.mainstay.cluster.nodes.drain.DrainNode;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
-import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.servers.Departure;
 import dev.mainstay.cluster.servers.OwnServers;
 import dev.mainstay.cluster.servers.ServerError;
@@ -79,8 +78,7 @@ record ReleaseServer(
   }
 
   static ServerData data(OwnServers servers, StepContext context) {
-    return new ServerData(
-        servers.provider(), context.spec(), new Queries(context.remote()), masters(context));
+    return new ServerData(servers.provider(), context.spec(), context.remote(), masters(context));
   }
 
   private static List<NodeSpec> masters(StepContext context) {

@@ -3,7 +3,7 @@ package dev.mainstay.cluster.servers.removal;
 import dev.mainstay.cluster.nodes.data.FindNodeData;
 import dev.mainstay.cluster.providers.Provider;
 import dev.mainstay.cluster.providers.Server;
-import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.servers.Departure;
 import dev.mainstay.cluster.servers.Labels;
 import dev.mainstay.cluster.servers.ServerError;
@@ -24,14 +24,14 @@ import java.util.Map;
  * @param masters those that may be queried; empty if the cluster does not run
  */
 public record ServerData(
-    Provider provider, ClusterSpec spec, Queries queries, List<NodeSpec> masters) {
+    Provider provider, ClusterSpec spec, RemoteScripts remote, List<NodeSpec> masters) {
   /**
    * A phrase for each such data, by the ID of the server.
    *
    * @throws Failure.Failed if no master responds
    */
   public Map<String, List<String>> on(List<Server> servers) throws InterruptedException {
-    FindNodeData nodes = new FindNodeData(queries, masters);
+    FindNodeData nodes = new FindNodeData(remote, masters);
     Iterator<List<String>> disks = FanOut.map(servers, this::addedDisks).iterator();
     Map<String, List<String>> data = new HashMap<>();
     for (Server server : servers) {

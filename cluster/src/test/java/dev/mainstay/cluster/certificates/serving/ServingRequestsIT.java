@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Checks requests that openssl has created. */
 @Tag("openssl")
@@ -56,7 +57,9 @@ final class ServingRequestsIT {
                 usage,
                 Base64.getEncoder().encodeToString(pem.getBytes(StandardCharsets.US_ASCII)));
     return new ServingRequests(SPEC, Fixture.facts(List.of(worker.facts()), Optional.empty()))
-        .pending(list).stream().map(ServingRequests.Pending::objection).toList();
+        .pending(JsonMapper.shared().readTree(list).path("items").valueStream().toList()).stream()
+            .map(ServingRequests.Pending::objection)
+            .toList();
   }
 
   private List<String> objections(String pem) {

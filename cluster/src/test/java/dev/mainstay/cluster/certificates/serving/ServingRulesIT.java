@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 /** One table for both approvers of serving certificates: an apply, and the timer on the masters. */
 final class ServingRulesIT extends ScriptSandbox {
@@ -138,7 +139,7 @@ final class ServingRulesIT extends ScriptSandbox {
             .formatted(one.node(), request);
     return new ServingRequests(spec, Fixture.facts(List.of(host.facts()), Optional.empty()))
         .with(ReportedNames.parse(certificate + "\n" + REPORTED))
-        .pending(list)
+        .pending(JsonMapper.shared().readTree(list).path("items").valueStream().toList())
         .getFirst()
         .isGenuine();
   }

@@ -2,6 +2,8 @@ package dev.mainstay.cluster.drill.nodedown;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class WorkloadRisksTest {
@@ -19,7 +21,9 @@ final class WorkloadRisksTest {
         shop logs-a w1 DaemonSet logs
         shop static-w1 w1 Node w1
         """;
-    assertThat(WorkloadRisks.of("w1", pods, "w1 shop/data\nw10 test/data\n"))
+    assertThat(
+            WorkloadRisks.of(
+                "w1", pods, Map.of("w1", List.of("shop/data"), "w10", List.of("test/data"))))
         .containsExactly(
             "StatefulSet shop/db: its only replica runs on this node",
             "ReplicaSet shop/cart: all 2 replicas run on this node",

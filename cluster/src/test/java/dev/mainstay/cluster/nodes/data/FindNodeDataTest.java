@@ -3,9 +3,10 @@ package dev.mainstay.cluster.nodes.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.ssh.Output;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,29 +23,44 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The node w1 was last heard on the 10th. */
 final class FindNodeDataTest {
-  private static final String CLAIMS_AND_PODS = "persistentvolumeclaims,pods";
-  private static final String WORKLOADS = "deployments.apps,statefulsets.apps";
-
   private final FakeHosts hosts = new FakeHosts();
   private final Map<String, List<Object>> objects = new LinkedHashMap<>();
 
   FindNodeDataTest() {
-    hosts.answer("nodes/data/list", this::list);
-    hosts.answer(
-        "nodes/data/definitions",
-        _ ->
-            new Output(
-                0,
-                objects.keySet().stream()
-                    .map(name -> name + "   2026-01-01T00:00:00Z\n")
-                    .collect(Collectors.joining()),
-                ""));
+    hosts.api.answer("GET .*", this::list);
     add("nodes", "{metadata: {name: w2, labels: {disk: ssd, os: linux}}}");
   }
 
-  private Output list(FakeHosts.Ran ran) {
-    List<Object> items = objects.getOrDefault(ran.arguments().getFirst(), List.of());
-    return new Output(0, JsonMapper.shared().writeValueAsString(Map.of("items", items)), "");
+  /** Each key of {@code objects} with a dot is a custom resource, which is stored as v2. */
+  private String list(ApiRequest request) {
+    String path = request.toString();
+    String resource =
+        path.replaceFirst("GET /apis/(.+[.].+)/v2/(.+)", "$2.$1").replaceFirst(".*/", "");
+    List<?> items =
+        resource.equals("customresourcedefinitions")
+            ? objects.keySet().stream()
+                .filter(name -> name.contains("."))
+                .filter(name ->
+                    !request.path().contains("fieldSelector")
+                        || request.path().contains("name=" + name))
+                .map(FindNodeDataTest::definition)
+                .toList()
+            : objects.getOrDefault(resource, List.of());
+    return JsonMapper.shared().writeValueAsString(Map.of("items", items));
+  }
+
+  private static Object definition(String name) {
+    String[] parts = name.split("[.]", 2);
+    return new Load(LoadSettings.builder().build())
+        .loadFromString(
+            """
+            metadata: {name: %s}
+            spec:
+              group: %s
+              names: {plural: %s}
+              versions: [{name: v1, served: true}, {name: v2, served: true, storage: true}, {name: v3, served: true}]
+            """
+                .formatted(name, parts[1], parts[0]));
   }
 
   private void add(String resource, String yaml) {
@@ -79,9 +94,8 @@ final class FindNodeDataTest {
 
   private void addClaim(String annotations) {
     add(
-        CLAIMS_AND_PODS,
+        "persistentvolumeclaims",
         """
-        kind: PersistentVolumeClaim
         metadata: {name: data, creationTimestamp: '2026-01-01T00:00:00Z', annotations: {%s}}
         """
             .formatted(annotations));
@@ -89,9 +103,8 @@ final class FindNodeDataTest {
 
   private void addPod(String node, String day) {
     add(
-        CLAIMS_AND_PODS,
+        "pods",
         """
-        kind: Pod
         metadata: {name: db, creationTimestamp: '2026-01-%sT00:00:01Z'}
         spec: {nodeName: %s, volumes: [{persistentVolumeClaim: {claimName: data}}]}
         """
@@ -99,7 +112,7 @@ final class FindNodeDataTest {
   }
 
   private List<String> find() {
-    return new FindNodeData(new Queries(hosts), Fixture.spec(2, 0).masters())
+    return new FindNodeData(new RemoteScripts(hosts), Fixture.spec(2, 0).masters())
         .on(new KubernetesName("w1"));
   }
 
@@ -203,7 +216,7 @@ final class FindNodeDataTest {
   void aPinnedWorkloadOutlastsItsPods(
       String app, String node, String path, boolean readOnly, String expected) {
     add(
-        WORKLOADS,
+        "deployments",
         """
         metadata: {namespace: shop, name: db, labels: {app: %s}}
         spec:
@@ -225,17 +238,41 @@ final class FindNodeDataTest {
     assertThat(find()).isEmpty();
 
     for (String resource :
-        List.of("nodes", "persistentvolumes", CLAIMS_AND_PODS, WORKLOADS, "replicas.longhorn.io")) {
-      for (Output broken :
-          List.of(
-              new Output(1, "", "timeout"), new Output(0, "", ""), new Output(0, "{\"it", ""))) {
-        hosts.answer(
-            "nodes/data/list", ran -> ran.arguments().contains(resource) ? broken : list(ran));
+        List.of(
+            "nodes",
+            "persistentvolumes",
+            "persistentvolumeclaims",
+            "pods",
+            "deployments",
+            "statefulsets",
+            "customresourcedefinitions",
+            "replicas")) {
+      for (int status : List.of(0, 403, 404, 500)) {
+        hosts.api.answer("GET .*/" + resource, status, "{\"items\": []}");
         assertThatThrownBy(this::find).as(resource).isInstanceOf(Failure.class);
       }
+      for (String body : List.of("", "{}", "{\"it")) {
+        hosts.api.answer("GET .*/" + resource, 200, body);
+        assertThatThrownBy(this::find).as(resource).isInstanceOf(Failure.class);
+      }
+      hosts.api.answer("GET .*", this::list);
+      assertThat(find()).isEmpty();
     }
-    hosts.answer("nodes/data/list", this::list);
-    hosts.answer("nodes/data/definitions", new Output(1, "", "timeout"));
-    assertThatThrownBy(this::find).isInstanceOf(Failure.class);
+    for (Output broken : List.of(new Output(1, "", "timeout"), new Output(0, "", ""))) {
+      hosts.answer("api/read", broken);
+      assertThatThrownBy(this::find).isInstanceOf(Failure.class);
+    }
+  }
+
+  @Test
+  void anotherMasterRespondsIfOneReportsAnError() {
+    hosts.answer(
+        "api/read",
+        ran ->
+            ran.node().equals("m1")
+                ? new Output(0, "{}\n--500\n", "")
+                : hosts.api.respond(ran.stdin()));
+    add("replicas.longhorn.io", "spec: {nodeID: w1}");
+    assertThat(found()).isEqualTo("Longhorn replicas");
   }
 }

@@ -10,7 +10,7 @@ import dev.mainstay.ssh.Output;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Runs the real scripts with a fake crictl and kubectl. */
+/** Runs the real script with a fake crictl. */
 final class InspectNodeIT extends ScriptSandbox {
   private static final String PROGRAMS =
       """
@@ -21,36 +21,39 @@ final class InspectNodeIT extends ScriptSandbox {
         {"metadata": {"name": "a", "attempt": 4}, "state": "CONTAINER_RUNNING", '"$pod"'},
         {"metadata": {"name": "a", "attempt": 3}, "state": "CONTAINER_EXITED", '"$pod"'}]}'
       EOF
-      cat > /usr/local/bin/kubectl <<'EOF'
-      #!/bin/sh
-      case $* in
-        *nodes/w1) echo '{"spec": {"unschedulable": true}, "status": {"conditions": [
-          {"type": "Ready", "status": "Unknown", "lastTransitionTime": null}]}}' ;;
-        *nodeName%3Dw1) echo '{"items": [{"metadata": {"namespace": "shop", "name": "web"},
-          "status": {"phase": "Running", "containerStatuses": [{"state": {"running": {}}},
-          {"restartCount": 2, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}]}}]}' ;;
-      esac
-      EOF
       chmod +x /usr/local/bin/crictl
       """;
   private static final Output REFUSED = new Output(1, "", "connection refused");
 
-  private Output run(String before, String name) throws Exception {
-    return new Output(
-        0, sandbox(PROGRAMS + before + script("nodes/details/" + name) + " w1").out(), "");
+  private static final String NODE =
+      """
+      {"spec": {"unschedulable": true}, "status": {"conditions": [
+        {"type": "Ready", "status": "Unknown", "lastTransitionTime": null}]}}
+      """;
+  private static final String POD =
+      """
+      {"metadata": {"namespace": "shop", "name": "web"},
+        "status": {"phase": "Running", "containerStatuses": [{"state": {"running": {}}},
+        {"restartCount": 2, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}]}}
+      """;
+
+  private Output run(String before) throws Exception {
+    return new Output(0, sandbox(PROGRAMS + before + script("nodes/details/host")).out(), "");
   }
 
-  private static NodeDetails inspect(Output host, Output api) throws InterruptedException {
+  private static NodeDetails inspect(Output host, String master) throws InterruptedException {
     ClusterSpec spec = Fixture.spec(3, 1);
     FakeHosts hosts = new FakeHosts();
     hosts.answer("nodes/details/host", host);
-    hosts.answer("nodes/details/api", ran -> ran.node().equals("m3") ? api : REFUSED);
+    hosts.api.answer("GET /api/v1/nodes/w1.demo.internal", 200, NODE).list("/api/v1/pods", POD);
+    hosts.answer(
+        "api/read", ran -> ran.node().equals(master) ? hosts.api.respond(ran.stdin()) : REFUSED);
     return new InspectNode(hosts).inspect(spec, spec.workers().getFirst());
   }
 
   @Test
   void withoutTheApiThePodsComeFromContainerd() throws Exception {
-    NodeDetails details = inspect(run("", "host"), REFUSED);
+    NodeDetails details = inspect(run(""), "none");
     assertThat(details.kubernetes()).isEmpty();
     assertThat(details.host().orElseThrow().memory().usedBytes()).isPositive();
     assertThat(details.host().orElseThrow().disks()).map(NodeDetails.Space::name).contains("/");
@@ -62,7 +65,7 @@ final class InspectNodeIT extends ScriptSandbox {
 
   @Test
   void withoutTheHostAnyMasterIsEnough() throws Exception {
-    NodeDetails details = inspect(REFUSED, run("", "api"));
+    NodeDetails details = inspect(REFUSED, "m3");
     assertThat(details.kubernetes().orElseThrow().isCordoned()).isTrue();
     assertThat(details.pods().orElseThrow())
         .containsExactly(
@@ -72,7 +75,7 @@ final class InspectNodeIT extends ScriptSandbox {
 
   @Test
   void withoutTheApiAndContainerdThePodsAreUnknown() throws Exception {
-    NodeDetails details = inspect(run("echo 'exit 1' >> /usr/local/bin/crictl\n", "host"), REFUSED);
+    NodeDetails details = inspect(run("echo 'exit 1' >> /usr/local/bin/crictl\n"), "none");
     assertThat(details.host()).isPresent();
     assertThat(details.pods()).isNotPresent();
     assertThat(details.errors()).hasSize(2);

@@ -129,19 +129,16 @@ final class DrainNodeTest {
                     ready a/DaemonSet/logs w1.demo.internal a/logs
                     """,
                 ""));
-    hosts.answer(
-        "nodes/data/list",
-        ran ->
-            new Output(
-                0,
-                ran.arguments().equals(List.of("pods", "a"))
-                    ? """
-                    {"items": [{"metadata": {"name": "db-1", "ownerReferences": [{"name": "db"}]}, "status": {
-                      "conditions": [{"status": "False", "reason": "ContainersNotReady"}],
-                      "containerStatuses": [{"state": {"waiting": {"reason": "ErrImagePull", "message": "no match\\nfor arm64"}}}]}}]}
-                    """
-                    : "{\"items\": []}",
-                ""));
+    hosts
+        .api
+        .list("/api/v1/(nodes|persistentvolumes|pods)")
+        .list(
+            "/api/v1/namespaces/a/pods",
+            """
+            {"metadata": {"name": "db-1", "ownerReferences": [{"name": "db"}]}, "status": {
+              "conditions": [{"status": "False", "reason": "ContainersNotReady"}],
+              "containerStatuses": [{"state": {"waiting": {"reason": "ErrImagePull", "message": "no match\\nfor arm64"}}}]}}
+            """);
     assertThatThrownBy(() -> drains.beforeDeletion(W1, Duration.ZERO, reports::add))
         .hasMessageEndingWith(
             "nodes:\n  a/Cluster/db: db-1 is not ready: ErrImagePull (no match for arm64)");

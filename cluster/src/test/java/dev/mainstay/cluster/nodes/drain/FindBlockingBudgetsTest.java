@@ -2,17 +2,22 @@ package dev.mainstay.cluster.nodes.drain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.api.ApiLists;
+import dev.mainstay.cluster.fixture.FakeHosts;
+import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.plan.PlanError;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.Problem;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class FindBlockingBudgetsTest {
   private static final String WEB = "\"selector\": {\"matchLabels\": {\"app\": \"web\"}}";
   private static final String POD =
-      "pod w1.demo.internal shop web-1 =True =ReplicaSet {\"app\":\"web\"}";
+      """
+      {"metadata": {"namespace": "shop", "name": "web-1", "labels": {"app": "web"}, "ownerReferences": [{"kind": "ReplicaSet"}]},
+       "status": {"conditions": [{"type": "Ready", "status": "True"}]}}
+      """;
 
   private static String budget(
       String name, String spec, int allowed, int healthy, int required, int expected) {
@@ -24,13 +29,11 @@ final class FindBlockingBudgetsTest {
   }
 
   private static List<Problem> problems(String pod, String... budgets) {
-    String list = "{\"items\": [" + String.join(",", budgets) + "]}";
+    FakeHosts hosts = new FakeHosts();
+    hosts.api.list("/apis/policy/v1/poddisruptionbudgets", budgets).list("/api/v1/pods", pod);
     return FindBlockingBudgets.problems(
-        "budgets "
-            + Base64.getEncoder().encodeToString(list.getBytes(StandardCharsets.UTF_8))
-            + "\n"
-            + pod
-            + "\n");
+        new ApiLists("the test", new RemoteScripts(hosts), Fixture.spec(1, 0).masters()),
+        List.of("w1.demo.internal"));
   }
 
   @Test

@@ -198,10 +198,17 @@ final class UpgradePathTest {
 
   @Test
   void namesApisThatTheVersionNoLongerHas() {
-    String said = "policy/v1beta1 podsecuritypolicies 1.25\nx.example/v1 things 1.38\n/v1 a 1.36\n";
+    String said =
+        """
+        apiserver_requested_deprecated_apis{group="policy",removed_release="1.25",resource="podsecuritypolicies",subresource="",version="v1beta1"} 1
+        apiserver_requested_deprecated_apis{group="x.example",removed_release="1.38",resource="things",subresource="",version="v1"} 1
+        apiserver_requested_deprecated_apis{group="",removed_release="1.36",resource="a",subresource="",version="v1"} 1
+        apiserver_requested_deprecated_apis{group="",removed_release="1.36",resource="a",subresource="status",version="v1"} 1
+        apiserver_requested_deprecated_apis{group="",removed_release="",resource="endpoints",subresource="",version="v1"} 1
+        """;
     assertThat(FindRemovedApis.problems(said, version("1.36.3")))
         .extracting(problem -> problem.where())
-        .containsExactly("policy/v1beta1 podsecuritypolicies", "v1 a");
+        .containsExactly("v1 a", "policy/v1beta1 podsecuritypolicies");
     assertThat(FindRemovedApis.problems("torn", version("1.36.3"))).isEmpty();
   }
 

@@ -1,0 +1,21 @@
+package dev.mainstay.cluster.autopilot;
+
+import dev.mainstay.cluster.api.ApiLists;
+import dev.mainstay.cluster.api.KubeClient;
+import dev.mainstay.model.ClusterSpec;
+import java.util.List;
+
+/** Gives tests in other packages the API requests of this one. */
+public final class RetirementRequests {
+  private RetirementRequests() {}
+
+  public static boolean hasStatefulPods(KubeClient api, String node) throws InterruptedException {
+    return new RetireNodeObject(node).hasStatefulPods(api);
+  }
+
+  /** The retired, the blocked and the kept nodes. */
+  public static List<List<String>> retired(ApiLists api, ClusterSpec spec) {
+    RetiredNodes nodes = RetiredNodes.query(api, spec, List.of());
+    return List.of(nodes.retired(), nodes.blocked(), nodes.kept());
+  }
+}
