@@ -11,6 +11,7 @@ enum HostScript {
   OBSERVE_CLUSTER("observe/cluster"),
   CERTIFICATES("certificates/certificates"),
   API_RESPONDS("steps/answers"),
+  READ_API("api/read"),
   REGISTER("steps/register"),
   DRAIN("nodes/drain/drain"),
   DELETE_NODES("steps/delete-nodes"),

@@ -3,6 +3,7 @@ package dev.mainstay.operations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.fixture.FakeApi;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptOutputs;
@@ -17,6 +18,7 @@ import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;
 import dev.mainstay.ssh.SshError;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -183,9 +185,24 @@ final class SimulatedHosts implements Hosts {
                       restores.containsKey(name) ? "restore " + restores.get(name) : "",
                       "end ok");
           case CERTIFICATES -> "end\n";
+          case READ_API ->
+              new FakeApi()
+                  .list(".*/(persistentvolumes|poddisruptionbudgets|pods)")
+                  .respond(input(command))
+                  .stdout();
           default -> "";
         };
     return new Output(0, stdout, "");
+  }
+
+  private static String input(RemoteCommand command) {
+    ByteArrayOutputStream input = new ByteArrayOutputStream();
+    try {
+      command.stdin().writeTo(input);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return input.toString(UTF_8);
   }
 
   private void change(NodeSpec node, HostScript script, List<String> arguments) {

@@ -80,7 +80,8 @@ public final class ApiLists {
     // An empty list of metadata has null instead of an array.
     JsonNode found = page.body().path("items");
     if (!found.isArray() && !found.isNull()) {
-      throw Queries.failed(subject, "the response to " + page.request() + " is unreadable");
+      String resource = page.request().toString().replaceFirst(".*/", "");
+      throw Queries.failed(subject, "the list of " + resource + " is unreadable");
     }
     found.forEach(items::add);
     return page.body().at("/metadata/continue").asString("");

@@ -76,13 +76,16 @@ final class FeatureRequestsE2E {
       "{phase: Running, conditions: [{type: Ready, status: 'True'}]}";
   private static ApiServer server;
 
-  private final RemoteScripts remote = new RemoteScripts(server);
-  private final KubeClient api = KubeClient.checking("the test", remote, SPEC.masters());
-  private final ApiLists lists = new ApiLists("the test", remote, SPEC.masters());
+  private final RemoteScripts remote;
+  private final KubeClient api;
+  private final ApiLists lists;
   private final Bundle bundle;
   private final FakeHost master;
 
   FeatureRequestsE2E(@TempDir Path directory) {
+    remote = new RemoteScripts(server);
+    api = KubeClient.checking("the test", remote, SPEC.masters());
+    lists = new ApiLists("the test", remote, SPEC.masters());
     bundle = Fixture.bundle(directory);
     master = FakeHost.of(SPEC, "m1").at(Stage.PROVISIONED, SPEC, bundle);
   }
