@@ -50,6 +50,13 @@
       <artifactId>mainstay-bundle</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-bundle</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

@@ -11,11 +11,10 @@ import dev.mainstay.bundle.HostToolPins;
 import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.Pins;
 import dev.mainstay.bundle.Upstream;
-import dev.mainstay.bundle.debian.DebianPackages;
 import dev.mainstay.bundle.download.Downloads;
 import dev.mainstay.bundle.download.Network;
-import dev.mainstay.bundle.tools.HostTools;
 import dev.mainstay.bundle.tools.PackedTools;
+import dev.mainstay.bundle.tools.SharedHostTools;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.UpstreamSpec;
@@ -26,7 +25,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,7 +49,6 @@ final class HostToolsWithoutAptIT {
   /** The mirror's files: packages by file name, others by their path below dists. */
   private static final Map<String, Path> ARCHIVE = new HashMap<>();
 
-  @TempDir private static Path shared;
   private static Path madeWithApt;
 
   @TempDir private Path directory;
@@ -60,11 +57,9 @@ final class HostToolsWithoutAptIT {
 
   @BeforeAll
   static void fillMirror() throws Exception {
-    DebianPackages apt = new DebianPackages(ARCH, System.getenv());
-    madeWithApt = HostTools.download(apt, ARCH, shared).write(shared.resolve("apt.tar.gz")).file();
-    apt.download(
-        "trixie", List.of("debian-archive-keyring"), Files.createDirectory(shared.resolve("keys")));
-    try (Stream<Path> files = Files.walk(shared)) {
+    SharedHostTools tools = SharedHostTools.of(ARCH);
+    madeWithApt = tools.archive().file();
+    try (Stream<Path> files = Files.walk(tools.apt())) {
       files
           .filter(file -> file.toString().matches(".*/apt/(archives|lists)/[^/]+"))
           .forEach(file ->

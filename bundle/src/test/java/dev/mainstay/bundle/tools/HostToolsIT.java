@@ -3,7 +3,6 @@ package dev.mainstay.bundle.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Command;
-import dev.mainstay.bundle.debian.DebianPackages;
 import dev.mainstay.model.Architecture;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,22 +30,13 @@ final class HostToolsIT {
     assertThat(run("id", "-u"))
         .as("chroot needs root; exclude the tag \"root\" to run as another user")
         .isEqualTo("0");
-    HostTools tools =
-        HostTools.download(new DebianPackages(architecture, ENVIRONMENT), architecture, work);
+    SharedHostTools tools = SharedHostTools.of(architecture);
     Path root = work.resolve("root");
     Path folder = Files.createDirectories(root.resolve(HostTools.FOLDER.substring(1)));
-    Path archive = work.resolve("tools.tar.gz");
-    HostTools.Archive made = tools.write(archive);
-    run("tar", "-xzf", archive.toString(), "-C", folder.toString());
+    HostTools.Archive made = tools.archive();
+    run("tar", "-xzf", made.file().toString(), "-C", folder.toString());
     Files.createDirectories(root.resolve("bin"));
-    new DebianPackages(architecture, ENVIRONMENT)
-        .download(
-            HostTools.SUITE,
-            List.of("busybox-static"),
-            Files.createDirectories(work.resolve("apt-shell")))
-        .get("busybox-static")
-        .unpack(work.resolve("shell"), ENVIRONMENT);
-    Files.copy(work.resolve("shell/usr/bin/busybox"), root.resolve("bin/sh"));
+    Files.copy(tools.shell(), root.resolve("bin/sh"));
     Files.createDirectories(root.resolve("etc"));
     Files.writeString(root.resolve("etc/hosts"), "192.0.2.1 m1.demo.internal\n");
     Files.writeString(

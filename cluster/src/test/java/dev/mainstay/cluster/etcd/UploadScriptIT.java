@@ -3,8 +3,7 @@ package dev.mainstay.cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.bundle.debian.DebianPackages;
-import dev.mainstay.bundle.tools.HostTools;
+import dev.mainstay.bundle.tools.SharedHostTools;
 import dev.mainstay.cluster.etcd.bucket.BucketAccess;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.endpoint.S3Server;
@@ -46,17 +45,18 @@ final class UploadScriptIT extends ScriptSandbox {
 
   @BeforeAll
   static void downloadToolsAndCreateCertificate() throws Exception {
-    Architecture here = Architecture.here();
-    HostTools.download(new DebianPackages(here, System.getenv()), here, shared)
-        .write(shared.resolve("tools.tar.gz"));
+    Path tools = SharedHostTools.of(Architecture.here()).archive().file();
     String script =
         """
-        mkdir tools && tar -xzf tools.tar.gz -C tools &&
+        mkdir tools && tar -xzf "$1" -C tools &&
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=s3 \\
           -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out ca.pem 2> /dev/null
         """;
     assertThat(
-            new ProcessBuilder("bash", "-c", script).directory(shared.toFile()).start().waitFor())
+            new ProcessBuilder("bash", "-c", script, "bash", tools.toString())
+                .directory(shared.toFile())
+                .start()
+                .waitFor())
         .isZero();
   }
 
