@@ -104,6 +104,12 @@ public final class FakeUpstream implements AutoCloseable {
     Process keytool =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-J-XX:+UseSerialGC",
+                "-J-XX:TieredStopAtLevel=1",
+                // The server decrypts its key in every handshake. The default is 10,000 iterations.
+                "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+                "-J-Dkeystore.pkcs12.macIterationCount=1",
                 "-genkeypair",
                 "-alias",
                 "server",
@@ -225,9 +231,9 @@ public final class FakeUpstream implements AutoCloseable {
   /** Some hundred kilobytes that differ by name. */
   public static byte[] program(String name) {
     byte[] line = utf8("this would be " + name + "\n");
-    byte[] content = new byte[300_000];
-    for (int i = 0; i < content.length; i++) {
-      content[i] = line[i % line.length];
+    byte[] content = Arrays.copyOf(line, 300_000);
+    for (int filled = line.length; filled < content.length; filled *= 2) {
+      System.arraycopy(content, 0, content, filled, Math.min(filled, content.length - filled));
     }
     return content;
   }
