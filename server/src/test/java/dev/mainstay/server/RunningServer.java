@@ -25,6 +25,9 @@ public final class RunningServer implements AutoCloseable {
   public static final Exposure LOOPBACK =
       new Exposure(new Address("127.0.0.1"), 0, Optional.empty(), List.of(), Optional.empty());
 
+  /** Generating an RSA key is slow, so the clusters of {@link #addCluster} share one. */
+  private static final String SSH_KEY = newSshKey();
+
   public final MovableClock clock;
   public final Server server;
   public final ServerStorage storage;
@@ -78,11 +81,7 @@ public final class RunningServer implements AutoCloseable {
 
   public void addCluster(String name) {
     api.post(
-        "/clusters",
-        "files",
-        Map.of("cluster.yaml", unreachableCluster(name)),
-        "sshKey",
-        newSshKey());
+        "/clusters", "files", Map.of("cluster.yaml", unreachableCluster(name)), "sshKey", SSH_KEY);
   }
 
   /** A new user with {@code role} in {@code cluster}, signed in. */

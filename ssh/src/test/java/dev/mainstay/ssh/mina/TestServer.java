@@ -49,6 +49,8 @@ import org.snakeyaml.engine.v2.events.Event;
  * machine's bash.
  */
 final class TestServer implements AutoCloseable {
+  private static @Nullable KeyPair rsaKey;
+
   /** Every command line that came in. */
   final List<String> lines = new CopyOnWriteArrayList<>();
 
@@ -106,7 +108,8 @@ final class TestServer implements AutoCloseable {
     return started;
   }
 
-  static KeyPair key(String type) throws GeneralSecurityException {
+  /** A new key, except for RSA: all callers get the same RSA key. */
+  static synchronized KeyPair key(String type) throws GeneralSecurityException {
     if (type.equals("ssh-ed25519")) {
       return SecurityUtils.getKeyPairGenerator("Ed25519").generateKeyPair();
     }
@@ -114,9 +117,12 @@ final class TestServer implements AutoCloseable {
       return KeyUtils.generateKeyPair(type, 256);
     }
     // The search for primes takes a random time. It grows quickly with the key length.
-    KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA", "SunRsaSign");
-    generator.initialize(2048);
-    return generator.generateKeyPair();
+    if (rsaKey == null) {
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA", "SunRsaSign");
+      generator.initialize(2048);
+      rsaKey = generator.generateKeyPair();
+    }
+    return rsaKey;
   }
 
   int port() {

@@ -221,6 +221,7 @@ final class UserSetupIT {
     run(
         "ssh-keygen -q -t "
             + type
+            + (type.equals("rsa") ? " -b 2048" : "")
             + " -N '' -f signed; ssh-keygen -q -s key -I ada -n root signed.pub");
     configure(server("key"), "");
     assertWorks(withKey("signed"));
@@ -234,7 +235,7 @@ final class UserSetupIT {
   void findsAKeyWithAPassphraseAmongTheManyOfTheAgent() throws Exception {
     configure(server("key"), "");
     startAgent();
-    run("ssh-add -q key; ssh-keygen -qp -N secret -f key");
+    run("ssh-add -q key; ssh-keygen -qp -a 1 -N secret -f key");
     assertWorks(withKey("key.pub"));
     Files.delete(ssh.resolve("key.pub"));
     assertWorks(withKey("key"));
@@ -255,7 +256,7 @@ final class UserSetupIT {
   @Test
   void asksForAPassphraseWhereNoAgentHasTheKey() throws Exception {
     configure(server("key"), "IdentityFile ~/.ssh/key");
-    run("ssh-keygen -qp -N secret -f key");
+    run("ssh-keygen -qp -a 1 -N secret -f key");
     passphrases = _ -> Optional.of(Secret.of("wrong"));
     assertThatThrownBy(() -> login(ALIAS)).hasMessageContaining("no key was accepted");
     passphrases = _ -> Optional.of(Secret.of("secret"));
