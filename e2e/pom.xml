@@ -12,9 +12,6 @@
   <name>Mainstay: e2e</name>
   <description>Real clusters on the playground</description>
 
-  <properties>
-    <short.run />
-  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.mainstay</groupId>
