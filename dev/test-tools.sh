@@ -10,7 +10,6 @@ npm npm=npm'
 TEST_NEEDS='openssh ssh=openssh-client
 shells tcsh=tcsh fish=fish zsh=zsh dash=dash
 openssl openssl=openssl
-curl curl=curl
 apt apt-get=apt /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring
 qemu qemu-aarch64-static=qemu-user-static
 node-programs pgrep=procps ip=iproute2

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import dev.mainstay.cluster.providers.JsonApi;
 import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -13,8 +14,23 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.databind.JsonNode;
 
-/** The protocol of provider programs. The program forwards each request with curl. */
+/** The protocol of provider programs. The program forwards each request over HTTP. */
 final class CommandStandIn extends StandIn {
+  /** The tests start it thousands of times, and curl takes five times as long to start as bash. */
+  private static final String PROGRAM =
+      """
+      #!/bin/bash
+      LC_ALL=C
+      body=$(< /dev/stdin)
+      exec 3<> /dev/tcp/127.0.0.1/PORT || exit
+      printf 'POST / HTTP/1.0\\r\\nAuthorization: TOKEN\\r\\nContent-Length: %d\\r\\n\\r\\n%s' ${#body} "$body" >&3
+      while read -r header <&3; do
+        [ "$header" != $'\\r' ] || exec cat <&3
+      done
+      echo 'empty reply from the server' >&2
+      exit 1
+      """;
+
   /** The responses to optional operations. Any other gets an empty object. */
   final Map<String, Object> optional = new ConcurrentHashMap<>();
 
@@ -28,8 +44,9 @@ final class CommandStandIn extends StandIn {
     if (!Files.exists(program)) {
       WholeFile.write(
           program,
-          "#!/bin/sh\nexec curl -sS --noproxy '*' -H 'Authorization: %s' --data-binary @- %s\n"
-              .formatted(TOKEN, url()),
+          PROGRAM
+              .replace("PORT", String.valueOf(URI.create(url()).getPort()))
+              .replace("TOKEN", TOKEN),
           "rwx------");
     }
     return "command: ./provider";

@@ -10,12 +10,10 @@ import dev.mainstay.model.MachineSpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The operations that a provider program need not implement. */
-@Tag("curl")
 final class OptionalOperationsIT {
   @TempDir Path directory;
 
