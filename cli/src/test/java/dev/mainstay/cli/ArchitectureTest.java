@@ -272,6 +272,23 @@ final class ArchitectureTest {
         .check(CLASSES);
   }
 
+  /** Other loops would each decide by themselves what a stop and a deadline mean. */
+  @Test
+  void onlyOneClassWaits() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("dev.mainstay.cluster..", "dev.mainstay.operations..")
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe(
+                "it sleeps",
+                call ->
+                    call.getTarget()
+                        .getFullName()
+                        .matches("java[.]\\S*[.](sleep|parkNanos|parkUntil)[(].*")))
+        .check(CLASSES);
+  }
+
   @Test
   void everyFeatureIsInTheList() {
     assertThat(Features.ALL.stream().map(feature -> feature.getClass().getName()))

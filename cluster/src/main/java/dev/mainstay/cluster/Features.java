@@ -18,11 +18,16 @@ import dev.mainstay.cluster.network.virtualip.VirtualIpFeature;
 import dev.mainstay.cluster.nodes.cloud.CloudFeature;
 import dev.mainstay.cluster.nodes.labels.LabelsFeature;
 import dev.mainstay.cluster.nodes.lifecycle.NodesFeature;
+import dev.mainstay.cluster.nodes.repair.NodeRepairFeature;
 import dev.mainstay.cluster.nodes.settings.KubeProxyFeature;
 import dev.mainstay.cluster.nodes.shutdown.ShutdownFeature;
+import dev.mainstay.cluster.objects.ObjectHealth;
+import dev.mainstay.cluster.objects.PlanObjects;
+import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.outcomes.OutcomesFeature;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
+import dev.mainstay.cluster.pipeline.ObjectGroup;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.cluster.servers.removal.ServerRemovalFeature;
@@ -33,6 +38,7 @@ import dev.mainstay.cluster.verify.VerifyFeature;
 import dev.mainstay.model.ClusterSpec;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The one list of features. */
 public final class Features {
@@ -64,6 +70,7 @@ public final class Features {
           new VerifyFeature(),
           new SparesFeature(),
           new KeysFeature(),
+          new NodeRepairFeature(),
           new ServersFeature(),
           new ServerRemovalFeature());
 
@@ -74,6 +81,17 @@ public final class Features {
     return ALL.stream().flatMap(feature -> feature.paths().stream()).toList();
   }
 
+  /** The API objects of all features. */
+  public static List<ObjectGroup> objects(ClusterSpec spec) {
+    return ALL.stream().flatMap(feature -> feature.objects(spec).stream()).toList();
+  }
+
+  /** {@code observe} with the files and objects that the features need. */
+  public static Observe snapshot(Observe observe) {
+    return observe.including(
+        paths(), spec -> objects(spec).stream().flatMap(ObjectHealth::reads).toList());
+  }
+
   /** The files of all features. */
   public static NodeFiles files(ClusterSpec spec) {
     List<NodeFiles> all = ALL.stream().map(feature -> feature.files(spec)).toList();
@@ -82,8 +100,9 @@ public final class Features {
 
   /** The tasks of all features, in the order of a plan. */
   public static List<PlanTask> tasks() {
-    return ALL.stream()
-        .flatMap(feature -> feature.tasks().stream())
+    return Stream.concat(
+            ALL.stream().flatMap(feature -> feature.tasks().stream()),
+            Stream.of(PlanObjects.task(Features::objects)))
         .sorted(Comparator.comparing(PlanTask::section))
         .toList();
   }

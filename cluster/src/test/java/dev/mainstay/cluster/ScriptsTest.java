@@ -54,7 +54,10 @@ final class ScriptsTest {
           "drill/nodedown/probe",
           "drill/nodedown/serve",
           "drill/nodedown/watch",
+          "api/bypass-rbac",
           "api/read",
+          "nodes/settings/print-addon",
+          "nodes/settings/store-config",
           "api/write", // only on request
 
           // it must come through, whatever holds the lock

@@ -335,6 +335,11 @@ public final class ApplyOperation implements Operation {
               + " in the cluster file and run %s.",
           mainstay("apply --replace NAME"));
     }
+    if (changes.leavesBrokenComponents()) {
+      return Message.of(
+          "No step repairs the problems above. Follow their advice, or run %s.",
+          mainstay("status"));
+    }
     return Message.from(
         changes.leavesChangesByHand()
             ? "Nothing to do. Some nodes have manual changes. Mainstay does not overwrite them."

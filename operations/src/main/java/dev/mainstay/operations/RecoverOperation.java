@@ -55,6 +55,12 @@ public final class RecoverOperation extends SinglePlanOperation {
           "The surviving master is running. Run %s again to reset the other masters.",
           mainstay("etcd recover"));
     }
+    if (planned.unreachable().isEmpty()) {
+      return Message.of(
+          "The cluster is running on one master and has no redundancy. Run %s to join the other"
+              + " masters again.",
+          mainstay("apply"));
+    }
     return Message.of(
         """
         The cluster is running on one master and has no redundancy. To restore redundancy:

@@ -10,11 +10,11 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Requests as the scripts of this package read them, and the parser of their responses. */
-public final class ApiBatch {
+final class ApiBatch {
   private final List<ApiRequest> requests;
   private final String input;
 
-  public ApiBatch(List<ApiRequest> requests) {
+  ApiBatch(List<ApiRequest> requests) {
     this.requests = List.copyOf(requests);
     // The digest of the input is on a command line, and must not allow guessing a secret.
     this.input =
@@ -24,16 +24,16 @@ public final class ApiBatch {
   }
 
   /** The first argument of the script. */
-  public String digest() {
+  String digest() {
     return HostFile.sha256(input);
   }
 
-  public Stdin input() {
+  Stdin input() {
     return Stdin.of(Secret.of(input));
   }
 
   /** The responses in the order of the requests; empty if {@code output} is truncated. */
-  public Optional<List<ApiResponse>> responses(String output) {
+  Optional<List<ApiResponse>> responses(String output) {
     List<ApiResponse> responses = new ArrayList<>();
     List<String> body = new ArrayList<>();
     for (String line : output.split("\n", -1)) {

@@ -31,14 +31,20 @@ public final class KubeClient {
   private final List<NodeSpec> masters;
   private final Errors errors;
   private final Duration timeout;
+  private final boolean bypassesRbac;
 
   /** Reads go to the first of {@code masters} that responds, and writes to the first one. */
   public KubeClient(RemoteScripts remote, List<NodeSpec> masters, Errors errors) {
-    this(remote, masters, errors, TIMEOUT);
+    this(remote, masters, errors, TIMEOUT, false);
   }
 
   private KubeClient(
-      RemoteScripts remote, List<NodeSpec> masters, Errors errors, Duration timeout) {
+      RemoteScripts remote,
+      List<NodeSpec> masters,
+      Errors errors,
+      Duration timeout,
+      boolean bypassesRbac) {
+    this.bypassesRbac = bypassesRbac;
     this.remote = remote;
     this.masters = List.copyOf(masters);
     this.errors = errors;
@@ -47,9 +53,7 @@ public final class KubeClient {
 
   /** For an observation. {@code subject} is what it checks, as a noun phrase. */
   public static KubeClient checking(String subject, RemoteScripts remote, List<NodeSpec> masters) {
-    if (masters.isEmpty()) {
-      throw Queries.failed(subject, "no host is available");
-    }
+
     return new KubeClient(
         remote, masters, (master, output) -> Queries.failed(subject, master, output));
   }
@@ -62,7 +66,18 @@ public final class KubeClient {
 
   /** The same with another timeout for each request than 30 seconds. */
   public KubeClient within(Duration other) {
-    return new KubeClient(remote, masters, errors, other);
+    return new KubeClient(remote, masters, errors, other, bypassesRbac);
+  }
+
+  /**
+   * The same as a member of system:masters. Use it only to restore the permissions of admin.conf.
+   */
+  public KubeClient bypassingRbac() {
+    return new KubeClient(remote, masters, errors, timeout, true);
+  }
+
+  private String script(String usual) {
+    return bypassesRbac ? "api/bypass-rbac" : usual;
   }
 
   /**
@@ -73,6 +88,9 @@ public final class KubeClient {
   public List<ApiResponse> read(List<ApiRequest> requests) throws InterruptedException {
     if (requests.isEmpty()) {
       return List.of();
+    }
+    if (masters.isEmpty()) {
+      throw Queries.failed("the API", "no master is available");
     }
     for (NodeSpec master : masters.subList(0, masters.size() - 1)) {
       try {
@@ -96,16 +114,25 @@ public final class KubeClient {
         master,
         batch,
         remote.look(
-            master, "api/read", arguments, batch.input(), deadline(1 + requests.size() / 50)));
+            master,
+            script("api/read"),
+            arguments,
+            batch.input(),
+            deadline(1 + requests.size() / 50)));
   }
 
   /** Like {@link #read}, but without a master that responds, every response is unknown. */
   public ApiResponses tryRead(List<ApiRequest> requests) throws InterruptedException {
     try {
-      return masters.isEmpty() ? ApiResponses.NONE : ApiResponses.of(read(requests));
+      return ApiResponses.of(read(requests));
     } catch (Failure unavailable) {
       return ApiResponses.NONE;
     }
+  }
+
+  /** An object or a list; empty if it is missing or unknown. */
+  public Optional<JsonNode> tryGet(ApiRequest request) throws InterruptedException {
+    return tryRead(List.of(request)).object(request);
   }
 
   /** An object or a list that must exist. */
@@ -153,7 +180,9 @@ public final class KubeClient {
         List.of(batch.digest(), seconds(timeout), wait.map(KubeClient::seconds).orElse(""));
     Duration deadline = deadline(requests.size()).plus(wait.orElse(Duration.ZERO));
     return responses(
-        master, batch, remote.tryRun(master, "api/write", arguments, batch.input(), deadline));
+        master,
+        batch,
+        remote.tryRun(master, script("api/write"), arguments, batch.input(), deadline));
   }
 
   /** Sends requests that must all succeed. An object that is already deleted is no error. */

@@ -5,6 +5,7 @@ import dev.mainstay.cluster.failover.FailoverError;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.logs.Component;
+import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.nodes.shutdown.ShutdownError;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -71,6 +72,7 @@ public final class ExplainProblems {
     for (NodeSpec node : spec.nodes()) {
       explain.node(node, found);
     }
+    explain.damage();
     explain.outcomes();
     explain.failedPodNetwork();
     explain.failedDnsNodes();
@@ -120,6 +122,7 @@ public final class ExplainProblems {
         faults.putIfAbsent(name, problem);
       }
     }
+    at(name, Set.of(NodeRepairError.NODE_WAS_RESET)).forEach(reset -> faults.put(name, reset));
     // A stopped kubelet, proxy or containerd leaves the control plane running.
     controlPlaneFault(node).ifPresent(fault -> faults.put(name, fault));
     Optional.ofNullable(faults.get(name))
@@ -213,6 +216,30 @@ public final class ExplainProblems {
                 .filter(workload -> workload.isReadyWithout(faults.size()))
                 .flatMap(workload -> at(workload.name(), Set.of(StatusError.COMPONENT_UNHEALTHY)))
                 .forEach(symptom -> link(symptom, fault)));
+  }
+
+  /** What somebody has deleted or replaced explains the failures that follow from it. */
+  private void damage() {
+    for (Problem cause : problems) {
+      if (!OutcomeCauses.DAMAGE.contains(cause.code())) {
+        continue;
+      }
+      Set<ErrorCode> anywhere = OutcomeCauses.consequencesOf(cause, spec.masters());
+      problems.stream()
+          .filter(problem -> !OutcomeCauses.DAMAGE.contains(problem.code()))
+          .filter(problem ->
+              anywhere.contains(problem.code())
+                  || (place(problem).equals(cause.where())
+                      && (cause.code() == NodeRepairError.NODE_WAS_RESET
+                          || OutcomeCauses.OF_DAMAGE.contains(problem.code()))))
+          .forEach(problem -> link(problem, cause));
+    }
+  }
+
+  private String place(Problem problem) {
+    return problem.where().equals("kube-flannel-ds")
+        ? "flannel"
+        : spec.nodeNameOf(problem.where()).map(NodeName::value).orElse(problem.where());
   }
 
   private void outcomes() {

@@ -86,7 +86,7 @@ public final class FindOutages {
   private static boolean isSuspect(ClusterSpec spec, ClusterFacts facts, NodeSpec node) {
     return facts
         .host(node.name())
-        .filter(host -> host.isProvisioned() && !host.hasOtherRole(node))
+        .filter(host -> host.isProvisioned() && !host.hasOtherRole(node) && !host.wasReset())
         // These operations stop components on purpose, and the status names them.
         .filter(host ->
             !host.traces().isInDrill()

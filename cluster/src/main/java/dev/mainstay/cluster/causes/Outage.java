@@ -214,7 +214,7 @@ public record Outage(
                 Problem.error(
                     StatusError.COMPONENT_DOWN,
                     node.value(),
-                    component.word() + " is down",
+                    component.word() + (isUnreadyKubelet() ? " is not ready" : " is down"),
                     advice));
     // Another master takes over. If none does, the missing leader is the error.
     return isController() ? problem.asWarning() : problem;

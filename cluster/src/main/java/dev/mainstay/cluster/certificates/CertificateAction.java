@@ -62,8 +62,10 @@ public sealed interface CertificateAction extends RunnableAction {
    *
    * @param shared the node that has a complete copy of each CA or service account file to restore
    * @param reissued what to issue again, as {@code repair.sh} names it
+   * @param stale the components that must restart afterwards
    */
-  record Repair(NodeSpec node, Map<String, NodeSpec> shared, List<String> reissued)
+  record Repair(
+      NodeSpec node, Map<String, NodeSpec> shared, List<String> reissued, Set<String> stale)
       implements CertificateAction {
     public Repair {
       shared = Map.copyOf(shared);
@@ -80,6 +82,15 @@ public sealed interface CertificateAction extends RunnableAction {
       return shared.keySet();
     }
   }
+
+  /**
+   * Restarts components of a master that cannot see its current keys.
+   *
+   * @param gate the other masters that must be healthy first
+   * @param hasQuorum whether etcd can have a quorum afterwards
+   */
+  record Restart(NodeSpec node, List<String> components, List<NodeSpec> gate, boolean hasQuorum)
+      implements CertificateAction {}
 
   /**
    * Gives workers the tokens with which they replace an expired kubelet certificate.
@@ -120,6 +131,7 @@ public sealed interface CertificateAction extends RunnableAction {
     return switch (this) {
       case RenewCertificates renewal -> new RenewMaster(spec, remote).renew(renewal, progress);
       case IssueRecoveryTokens issue -> new RecoveryTokens(spec, remote).issue(issue);
+      case Restart restart -> new RenewMaster(spec, remote).restart(restart, progress);
       case Repair repair -> new RepairCertificates(spec, remote).repair(repair);
       case RenewKubelet renewal -> new KubeletRenewal(spec, remote).renew(renewal, progress);
     };

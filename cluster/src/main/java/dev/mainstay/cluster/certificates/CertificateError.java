@@ -15,6 +15,7 @@ public enum CertificateError implements ErrorCode {
   CERTIFICATE_FILE_DAMAGED,
   CERTIFICATE_NOT_LOADED,
   /** Certificates cannot be renewed, usually because the CA has expired or has no key. */
+  MASTER_KEYS_DIFFER,
   RENEWAL_NOT_POSSIBLE,
   RENEWAL_QUORUM_AT_RISK,
 

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /** Finds expired, expiring and damaged certificates on a host. A pure function. */
 public final class CertificateHealth {
@@ -72,6 +73,13 @@ public final class CertificateHealth {
     if (!host.damage().files().isEmpty()) {
       report.error(
           CertificateError.CERTIFICATE_FILE_DAMAGED, host.damage().describe(_ -> true), RENEW);
+    } else if (!host.keys().staleComponents().isEmpty()) {
+      report.error(
+          CertificateError.CERTIFICATE_FILE_DAMAGED,
+          "files in /etc/kubernetes/pki were replaced, and these components cannot see the new ones"
+              + " until they restart: "
+              + String.join(", ", new TreeSet<>(host.keys().staleComponents())),
+          RENEW);
     }
     leaf(where, host, now).ifPresent(problems::add);
     authority(where, host, now).ifPresent(problems::add);

@@ -9,6 +9,7 @@ import static dev.mainstay.cluster.pipeline.Milestone.WORKERS_JOINED;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Milestone;
+import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
@@ -19,6 +20,14 @@ import java.util.List;
 
 /** Renews the certificates that are due, and prepares workers for automatic renewal. */
 public final class CertificatesFeature implements Feature {
+  @Override
+  public List<Problem> warnings(PlanInput input) {
+    return input
+        .find(NodeCertificates.class)
+        .map(seen -> SharedKeys.compare(input.spec(), seen.byNode()).problems())
+        .orElse(List.of());
+  }
+
   @Override
   public List<PlanTask> tasks() {
     PlanTask early =

@@ -26,7 +26,8 @@ public record HostCertificates(
     boolean looked,
     Set<String> authorityKeys,
     Set<String> outdated,
-    Damage damage) {
+    Damage damage,
+    KeyState keys) {
   public static final HostCertificates NONE =
       new HostCertificates(Map.of(), Map.of(), true, Set.of(), Set.of());
 
@@ -55,7 +56,11 @@ public record HostCertificates(
       boolean looked,
       Set<String> authorityKeys,
       Set<String> outdated) {
-    this(onDisk, served, looked, authorityKeys, outdated, Damage.NONE);
+    this(onDisk, served, looked, authorityKeys, outdated, Damage.NONE, KeyState.NONE);
+  }
+
+  HostCertificates with(Damage other) {
+    return new HostCertificates(onDisk, served, looked, authorityKeys, outdated, other, keys);
   }
 
   /** The kubelet's serving certificate, if the cluster has signed one. */
@@ -88,6 +93,8 @@ public record HostCertificates(
     Set<String> outdated = new HashSet<>();
     Map<String, Damage.Kind> damaged = new TreeMap<>();
     Set<String> spares = new HashSet<>();
+    Map<String, String> digests = new TreeMap<>();
+    Set<String> stale = new HashSet<>();
     boolean looked = true;
     boolean whole = false;
     for (String line : text.split("\n", -1)) {
@@ -111,6 +118,8 @@ public record HostCertificates(
                 .ifPresent(one -> served.put(Integer.valueOf(words[1]), one));
         case "key" -> keys.add(word(words, 1));
         case "outdated" -> outdated.add(word(words, 1));
+        case "digest" -> digests.put(word(words, 1), word(words, 2));
+        case "stale" -> stale.add(word(words, 1));
         case "no-openssl" -> looked = false;
         case "end" -> whole = true;
         default -> {
@@ -122,7 +131,13 @@ public record HostCertificates(
       throw new IllegalArgumentException("the output of the script is truncated");
     }
     return new HostCertificates(
-        onDisk, served, looked, keys, outdated, new Damage(damaged, spares));
+        onDisk,
+        served,
+        looked,
+        keys,
+        outdated,
+        new Damage(damaged, spares),
+        new KeyState(digests, stale));
   }
 
   /** Whether {@code file} is one of kubeadm's or the kubelet's, and not the owner's. */

@@ -126,11 +126,12 @@ public final class PlanRenewal {
       DueDate due,
       Instant now) {
     this.spec = spec;
-    this.seen = seen;
+    SharedKeys keys = SharedKeys.compare(spec, seen);
+    this.seen = keys.hosts();
     this.extent = extent;
     this.due = due;
     this.now = now;
-    this.repairs = new PlanRepairs(spec, seen, problems);
+    this.repairs = new PlanRepairs(spec, keys.hosts(), keys.contested(), problems);
   }
 
   /** What is due by the rule. */

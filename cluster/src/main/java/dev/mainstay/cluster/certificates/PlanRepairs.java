@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.certificates;
 
+import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
@@ -15,23 +16,91 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Plans the replacement of damaged files under {@code /etc/kubernetes}. A pure function. CA and
  * service account files are copied from a node that has them, because new ones would invalidate
- * every certificate or token. All other files are reissued. No step stops etcd or an API server, so
- * the steps of different nodes run in parallel.
+ * every certificate or token. All other files are reissued. These steps run in parallel. Components
+ * that must restart afterwards do so on one master at a time.
  *
+ * @param contested the files that are not copied, because the masters have different versions
  * @param problems receives an error for each file that cannot be replaced
  */
-record PlanRepairs(ClusterSpec spec, Map<NodeName, HostCertificates> seen, List<Problem> problems) {
+record PlanRepairs(
+    ClusterSpec spec,
+    Map<NodeName, HostCertificates> seen,
+    Set<String> contested,
+    List<Problem> problems) {
   static final String PHASE = "certificates/repair";
-  private static final String KUBELET_CONF = "/etc/kubernetes/kubelet.conf";
+  static final String KUBELET_CONF = "/etc/kubernetes/kubelet.conf";
 
-  /** One step for each node that has a file to replace. */
+  /**
+   * One step for each node that has a file to replace, then one for each master that must restart.
+   */
   List<Step<Action>> steps() {
-    return spec.nodes().stream().flatMap(node -> step(node).stream()).toList();
+    List<Step<Action>> steps =
+        new ArrayList<>(spec.nodes().stream().flatMap(node -> step(node).stream()).toList());
+    // A master with a file that cannot be replaced would not start again.
+    List<NodeSpec> stale =
+        spec.masters().stream()
+            .filter(master -> !staleComponents(master).isEmpty())
+            .filter(master ->
+                problems.stream()
+                    .noneMatch(problem -> problem.where().equals(master.name().value())))
+            .toList();
+    List<NodeSpec> intact =
+        spec.masters().stream()
+            .filter(master ->
+                of(master).of(KubeadmCertificate.APISERVER).isPresent()
+                    && staleComponents(master).isEmpty())
+            .collect(Collectors.toCollection(ArrayList::new));
+    int members =
+        intact.size()
+            + (int)
+                spec.masters().stream()
+                    .filter(master ->
+                        !seen.containsKey(master.name()) || !staleComponents(master).isEmpty())
+                    .count();
+    for (NodeSpec master : stale) {
+      steps.add(
+          restart(
+              master,
+              List.copyOf(intact),
+              Quorum.of(members),
+              steps.stream().map(Step::id).collect(Collectors.toSet())));
+      intact.add(master);
+    }
+    return steps;
+  }
+
+  private Set<String> staleComponents(NodeSpec master) {
+    Set<String> components = of(master).damage().staleAfterRepair();
+    components.addAll(of(master).keys().staleComponents());
+    return components;
+  }
+
+  /**
+   * The {@code intact} masters can be healthy only if they have a quorum without the stale ones.
+   */
+  private Step<Action> restart(
+      NodeSpec master, List<NodeSpec> intact, int quorum, Set<String> after) {
+    Set<String> components = staleComponents(master);
+    components.add("kube-apiserver");
+    boolean othersServe = intact.size() >= quorum;
+    return Steps.onNode(
+        "certificates/restart",
+        master,
+        StepReason.CERTIFICATE_DAMAGED,
+        "restart %s to load the restored keys".formatted(String.join(", ", components)),
+        othersServe ? Disruption.NODE : Disruption.CONTROL_PLANE,
+        after,
+        new CertificateAction.Restart(
+            master,
+            List.copyOf(components),
+            othersServe ? intact : List.of(),
+            intact.size() + 1 >= quorum));
   }
 
   /** Whether {@code master} can sign with {@code authority} once its files are repaired. */
@@ -110,7 +179,7 @@ record PlanRepairs(ClusterSpec spec, Map<NodeName, HostCertificates> seen, List<
                 + PlanRenewal.adminClients(reissued),
             Disruption.NODE,
             Set.of(),
-            new CertificateAction.Repair(node, shared, reissued)));
+            new CertificateAction.Repair(node, shared, reissued, damage.staleAfterRepair())));
   }
 
   /**
@@ -118,6 +187,9 @@ record PlanRepairs(ClusterSpec spec, Map<NodeName, HostCertificates> seen, List<
    * worker must not choose the CA that the control plane trusts.
    */
   private Optional<NodeSpec> source(NodeSpec node, String file) {
+    if (contested.contains(file)) {
+      return Optional.empty();
+    }
     return spec.masters().stream()
         .filter(master -> hasIntact(master, file))
         .findFirst()

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.FanOut;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -22,7 +23,7 @@ import java.util.List;
  * renewal and its verification are in {@code prelude-renew.sh}, which the renewal timer also runs.
  */
 record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
-  private static final int TRIES = 120;
+  private static final Duration GATE = Duration.ofSeconds(90);
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration SHORT = Duration.ofSeconds(30);
   private static final Duration RENEWING = Duration.ofMinutes(12);
@@ -30,7 +31,7 @@ record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
   boolean renew(CertificateAction.RenewCertificates action, Progress progress)
       throws InterruptedException {
     NodeSpec master = action.node();
-    awaitOthers(action, progress);
+    awaitOthers(master, action.gate(), progress);
     progress.at("running kubeadm certs renew");
     remote.feed(
         master,
@@ -39,6 +40,16 @@ record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
         Secret.of(KubeadmConfig.ofCluster(spec, master)),
         arguments(action),
         RENEWING);
+    return true;
+  }
+
+  boolean restart(CertificateAction.Restart action, Progress progress) throws InterruptedException {
+    awaitOthers(action.node(), action.gate(), progress);
+    progress.at("restarting the control plane");
+    List<String> arguments = new ArrayList<>(List.of(action.hasQuorum() ? "serve" : "alone"));
+    arguments.addAll(action.components());
+    remote.run(
+        action.node(), "restarting the control plane", "certificates/restart", arguments, RENEWING);
     return true;
   }
 
@@ -58,29 +69,29 @@ record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
     return arguments;
   }
 
-  private void awaitOthers(CertificateAction.RenewCertificates action, Progress progress)
+  private void awaitOthers(NodeSpec master, List<NodeSpec> others, Progress progress)
       throws InterruptedException {
-    List<String> silent = List.of();
-    for (int tries = 0; tries < TRIES; tries++) {
-      silent =
-          FanOut.present(
-              action.gate(),
-              other -> remote.whyUnhealthy(other, "certificates/master-serves", 1, SHORT));
-      if (silent.isEmpty()) {
-        return;
-      }
-      progress.at("waiting for " + String.join(", ", silent));
-      Thread.sleep(PAUSE);
-    }
-    throw new Failure.Refused(
-        CertificateError.RENEWAL_QUORUM_AT_RISK,
-        "the certificates of "
-            + action.node().name()
-            + " were not renewed, because other masters are unhealthy and etcd could lose its"
-            + " quorum\n"
-            + String.join("\n", silent),
-        Message.of(
-            "Run %s and repair these masters, then run the same command again.",
-            mainstay("status")));
+    remote
+        .waitUpTo(GATE)
+        .every(PAUSE)
+        .reporting(why -> progress.at("waiting for " + why.replace("\n", ", ")))
+        .<Boolean>until(() -> {
+          List<String> unhealthy =
+              FanOut.present(
+                  others,
+                  other -> remote.whyUnhealthy(other, "certificates/master-serves", 1, SHORT));
+          return unhealthy.isEmpty() ? Wait.done() : Wait.pending(String.join("\n", unhealthy));
+        })
+        .orThrow(why ->
+            new Failure.Refused(
+                CertificateError.RENEWAL_QUORUM_AT_RISK,
+                "the certificates of "
+                    + master.name()
+                    + " were not renewed, because other masters are unhealthy and etcd could lose"
+                    + " its quorum\n"
+                    + why,
+                Message.of(
+                    "Run %s and repair these masters, then run the same command again.",
+                    mainstay("status"))));
   }
 }

@@ -18,13 +18,23 @@ record RepairCertificates(ClusterSpec spec, RemoteScripts remote) {
   boolean repair(CertificateAction.Repair repair) throws InterruptedException {
     NodeSpec node = repair.node();
     StringBuilder files = new StringBuilder();
+    if (!repair.stale().isEmpty()) {
+      // This comes first, so that the next plan still restarts them after an interruption.
+      files.append(
+          new HostFile(
+                  "/var/lib/mainstay/stale-keys", "600", String.join("\n", repair.stale()) + "\n")
+              .line());
+    }
     for (Map.Entry<String, NodeSpec> file : repair.shared().entrySet()) {
       files.append(
           remote.run(
               file.getValue(),
               "reading " + file.getKey(),
               "certificates/shared-files",
-              List.of(file.getKey()),
+              // A master without this key has probably lost the whole directory.
+              file.getKey().endsWith("/sa.key")
+                  ? List.of(file.getKey(), "control-plane")
+                  : List.of(file.getKey()),
               DEADLINE));
     }
     if (node.isMaster()) {

@@ -18,16 +18,20 @@ import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.cluster.servers.removal.ServerRemovalFeature;
 import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -169,6 +173,13 @@ public final class ApplyChanges {
       KnownLogins logins = new KnownLogins(home.logins());
       Changes changes = plan(spec, bundle, request);
       lock.requireMajority();
+      if (isFinal(spec, changes, request)
+          && (changes.leavesBrokenComponents()
+              || (changes.plan().isEmpty() && changes.hasStoppedComponents()))) {
+        new FinalCheck(hosts, spec, clock).await(Wait.upTo(FinalCheck.WITHOUT_STEPS));
+        // The problem has passed.
+        changes = plan(spec, bundle, request);
+      }
       refuseUnconfirmed(changes, request);
       refuseEarlyReboot(spec, changes, request);
       if (request.only().isEmpty()) {
@@ -179,7 +190,8 @@ public final class ApplyChanges {
         }
       }
       logins.remember(spec, request.wishes().replaced());
-      return new Run(changes, request, lock, logins);
+      boolean isFinal = isFinal(spec, changes, request);
+      return new Run(changes, request, lock, logins, Optional.of(spec).filter(_ -> isFinal));
     } catch (RuntimeException | InterruptedException refused) {
       lock.close();
       throw refused;
@@ -188,7 +200,21 @@ public final class ApplyChanges {
 
   /** A run under a lock that the caller took before planning, and releases itself. */
   public Run under(ClusterLock lock, Changes changes, Request request) {
-    return new Run(changes, request, lock, new KnownLogins(home.logins()));
+    return new Run(changes, request, lock, new KnownLogins(home.logins()), Optional.empty());
+  }
+
+  /**
+   * Whether the success of this plan would mean that the cluster matches {@code spec}. Autopilot
+   * judges its own runs.
+   */
+  private static boolean isFinal(ClusterSpec spec, Changes changes, Request request) {
+    return request.only().isEmpty()
+        && request.wishes().backup().isEmpty()
+        && !changes.isPartial()
+        && changes.unreachable().isEmpty()
+        && changes.spec().kubernetes().equals(spec.kubernetes())
+        && !spec.get(ServersFeature.FINDINGS).isPending()
+        && spec.get(AutopilotFeature.OWN_CHANGES).isEmpty();
   }
 
   /** Reboots come last, and a part of a plan does not go on with the next version. */
@@ -290,7 +316,16 @@ public final class ApplyChanges {
     private final KnownLogins logins;
     private final StopSignal stop;
 
-    private Run(Changes changes, Request request, ClusterLock lock, KnownLogins logins) {
+    /** The cluster file that the end of this run is judged by; empty if another plan follows. */
+    private final Optional<ClusterSpec> goal;
+
+    private Run(
+        Changes changes,
+        Request request,
+        ClusterLock lock,
+        KnownLogins logins,
+        Optional<ClusterSpec> goal) {
+      this.goal = goal;
       this.changes = changes;
       this.request = request;
       this.lock = lock;
@@ -360,7 +395,8 @@ public final class ApplyChanges {
               lock,
               ControlPlane.PATIENCE);
       Map<Step<Action>, StepResult> results =
-          new Apply<>(steps, listeners, stop).run(changes.plan());
+          new Apply<>(goal.map(spec -> withFinalCheck(steps, spec)).orElse(steps), listeners, stop)
+              .run(changes.plan());
       if (!changes.isPreparatory()) {
         forgetRemoved(results);
       }
@@ -371,6 +407,33 @@ public final class ApplyChanges {
       }
       new LogbookCache(home).refresh(hosts, changes.spec());
       return new Result(results, new ProveCertificates(hosts).prove(changes));
+    }
+
+    /**
+     * Makes the check a part of the last step of the verification, so that the journal records its
+     * result.
+     */
+    private StepRunner<Action> withFinalCheck(StepContext steps, ClusterSpec spec) {
+      List<Step<Action>> verification =
+          changes.plan().phases().stream()
+              .filter(phase -> phase.path().equals(VerifyCluster.ID))
+              .flatMap(phase -> phase.steps().stream())
+              .toList();
+      return (step, progress) -> {
+        if (!verification.contains(step)) {
+          return steps.run(step, progress);
+        }
+        FinalCheck check = new FinalCheck(hosts, spec, clock);
+        boolean hasChanged =
+            step.action() instanceof Action.Verify
+                ? steps.verification().await(progress, check::refuseToWait)
+                : steps.run(step, progress);
+        if (step.equals(verification.getLast())) {
+          progress.at("checking DNS, the pod network and the controllers");
+          check.await(steps.remote().waitUpTo(FinalCheck.AFTER_STEPS).reporting(progress::at));
+        }
+        return hasChanged;
+      };
     }
 
     /** A machine that left as it should may come back as anything. */

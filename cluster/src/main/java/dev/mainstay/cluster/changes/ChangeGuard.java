@@ -13,6 +13,8 @@ import dev.mainstay.cluster.hosts.ProvisionError;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.LastingSettings;
 import dev.mainstay.cluster.nodes.join.PlanJoins;
+import dev.mainstay.cluster.nodes.repair.LostIdentity;
+import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -28,6 +30,8 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeNaming;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.ProblemSummary;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -232,6 +236,13 @@ final class ChangeGuard {
       if (host.traces().isInDrill()) {
         throw host.inDrill();
       }
+    }
+    List<Problem> unidentified = LostIdentity.problems(spec, facts);
+    if (!unidentified.isEmpty()) {
+      throw new Failure.Refused(
+          NodeRepairError.NODE_IDENTITY_LOST,
+          ProblemSummary.report(unidentified),
+          "Nothing was changed. Follow the advice above.");
     }
     refuseInRestore(facts, replaced);
     refuseWithoutData(spec, facts, replaced);

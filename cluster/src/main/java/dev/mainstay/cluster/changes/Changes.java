@@ -6,6 +6,7 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.diff.FindFileDiffs;
+import dev.mainstay.cluster.health.NodeStartup;
 import dev.mainstay.cluster.logins.KeysFeature;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
 import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;
@@ -241,6 +242,20 @@ public final class Changes {
   /** Whether nodes have files that somebody changed by hand, as the warnings say. */
   public boolean leavesChangesByHand() {
     return facts.anyHost(host -> !host.changedByHand(spec).isEmpty());
+  }
+
+  /**
+   * Whether the plan is empty, although its warnings say that a component of the cluster is broken.
+   */
+  public boolean leavesBrokenComponents() {
+    return plan.isEmpty()
+        && !NodeStartup.blocksPods(spec, facts)
+        && problems.stream().anyMatch(FinalCheck::concerns);
+  }
+
+  /** Whether a controller manager or a scheduler is down, which the other masters make up for. */
+  boolean hasStoppedComponents() {
+    return facts.anyHost(host -> !host.runtime().staticPods().stopped().isEmpty());
   }
 
   /** Whether nothing is to be done but to wait until a cluster is well that was not. */

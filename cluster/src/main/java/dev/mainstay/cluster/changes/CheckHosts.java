@@ -38,7 +38,7 @@ public record CheckHosts(Hosts hosts, Clock clock) {
    */
   public List<Problem> check(ClusterSpec spec) throws InterruptedException {
     RegistryCredentials.requireCertificates(spec);
-    ClusterFacts seen = new Observe(hosts, clock).including(Features.paths()).all(spec);
+    ClusterFacts seen = Features.snapshot(new Observe(hosts, clock)).all(spec);
     ClusterFacts facts = seen.leaving(RoleChanges.hostsAfterReset(spec, seen), List.of());
     List<Problem> problems = new ArrayList<>(Preflight.check(spec, facts));
     problems.addAll(new CheckPorts(hosts).check(spec, facts));

@@ -3,8 +3,10 @@ package dev.mainstay.cluster.changes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.causes.Outage;
+import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostError;
+import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.outcomes.OutcomeError;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.status.ClusterStatus;
@@ -23,6 +25,9 @@ import java.util.regex.Pattern;
 final class LastingProblems {
   private static final Set<ErrorCode> NEED_A_PERSON =
       Set.of(
+          CertificateError.MASTER_KEYS_DIFFER,
+          NodeRepairError.NODE_FILE_LOST,
+          NodeRepairError.NODE_WAS_RESET,
           HostError.DISK_FULL,
           HostError.ETCD_DATA_CORRUPT,
           HostError.ETCD_DATA_LOST,
@@ -46,29 +51,35 @@ final class LastingProblems {
 
   /** Throws what the final verification would throw after its timeout, but with the causes. */
   static void refuseToWait(ClusterStatus status, Instant now) {
-    List<Problem> lasting =
-        status.problems().stream()
-            .filter(problem -> problem.isError() && status.causes().of(problem).isEmpty())
-            .filter(problem ->
-                NEED_A_PERSON.contains(problem.code())
-                    || (CRASHES.contains(problem.code())
-                        && CONFIGURATION.matcher(problem.what()).find())
-                    || status
-                        .causes()
-                        .outage(problem)
-                        .filter(outage -> lasts(outage, now))
-                        .isPresent())
-            .toList();
+    List<Problem> lasting = in(status, now);
     if (!lasting.isEmpty()) {
-      throw new Failure.Failed(
-          PlanError.CLUSTER_VERIFICATION_FAILED,
-          Message.of(
-              "the cluster has problems that an apply cannot repair\n%s",
-              ProblemSummary.report(lasting)),
-          Message.of(
-              "Nothing was changed. Follow the advice above. Run %s for details.",
-              mainstay("status")));
+      throw failure(lasting, "Nothing was changed. ");
     }
+  }
+
+  static List<Problem> in(ClusterStatus status, Instant now) {
+    return status.problems().stream()
+        .filter(problem -> problem.isError() && status.causes().of(problem).isEmpty())
+        .filter(problem ->
+            NEED_A_PERSON.contains(problem.code())
+                || (CRASHES.contains(problem.code())
+                    && CONFIGURATION.matcher(problem.what()).find())
+                || isLastingOutage(status, problem, now))
+        .toList();
+  }
+
+  static boolean isLastingOutage(ClusterStatus status, Problem problem, Instant now) {
+    return status.causes().outage(problem).filter(outage -> lasts(outage, now)).isPresent();
+  }
+
+  /** {@code effect} starts the advice. */
+  static Failure failure(List<Problem> problems, String effect) {
+    return new Failure.Failed(
+        PlanError.CLUSTER_VERIFICATION_FAILED,
+        Message.of(
+            "the cluster has problems that an apply cannot repair\n%s",
+            ProblemSummary.report(problems)),
+        Message.of("%sFollow the advice above. Run %s for details.", effect, mainstay("status")));
   }
 
   private static boolean lasts(Outage outage, Instant now) {

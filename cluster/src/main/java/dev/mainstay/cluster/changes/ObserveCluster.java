@@ -39,6 +39,7 @@ import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,15 +105,15 @@ record ObserveCluster(
         new ObserveCertificates(hosts, ObserveCertificates.Extent.DISK)
             .all(wanted.nodes().stream().filter(relevant::isNode).toList(), lost);
     ClusterFacts reachable = relevant.without(lost);
-    ChangeGuard.refuseUnusableHosts(wanted, reachable, options.replaced());
+    Set<NodeName> replaced = replaced(wanted, reachable, options);
+    ChangeGuard.refuseUnusableHosts(wanted, reachable, replaced);
 
     ServerKeys keys = KeysFeature.keysFor(hosts, wanted, reachable);
     ClusterSpec file =
         keys.withAdministrators(KeysFeature.withStoredAdministrators(wanted, all))
-            .with(UpgradePath.next(wanted, reachable, Bundle.versions(), options.replaced()));
+            .with(UpgradePath.next(wanted, reachable, Bundle.versions(), replaced));
     FindRemovals.Found removals =
-        new FindRemovals(observe, logins, logbook.retired())
-            .find(file, reachable, options.replaced());
+        new FindRemovals(observe, logins, logbook.retired()).find(file, reachable, replaced);
     ClusterFacts facts = removals.facts();
     String newId = backup.map(ClusterBackup::clusterId).orElseGet(freshId);
     ClusterSpec spec =
@@ -154,6 +155,19 @@ record ObserveCluster(
         logbook,
         keys,
         warnings);
+  }
+
+  /**
+   * A node that was reset has nothing left to lose, so it joins again without {@code --replace}.
+   */
+  private static Set<NodeName> replaced(
+      ClusterSpec spec, ClusterFacts facts, PlanChanges.Wishes options) {
+    Set<NodeName> names = new HashSet<>(options.replaced());
+    facts
+        .hostsOf(spec.nodes())
+        .filter(host -> host.wasReset() && facts.api().isPresent())
+        .forEach(host -> names.add(host.node()));
+    return names;
   }
 
   /** A rebuilt cluster must be able to read the Secrets in its backup, whatever its file says. */

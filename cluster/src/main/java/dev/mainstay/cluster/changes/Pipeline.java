@@ -10,7 +10,9 @@ import dev.mainstay.cluster.hosts.containerd.RegistryCredentials;
 import dev.mainstay.cluster.hosts.delivery.PlanMissingImages;
 import dev.mainstay.cluster.hosts.preflight.CheckPorts;
 import dev.mainstay.cluster.hosts.preflight.Preflight;
+import dev.mainstay.cluster.nodes.repair.LostFiles;
 import dev.mainstay.cluster.nodes.upgrade.UpgradePath;
+import dev.mainstay.cluster.objects.AdminAccess;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
@@ -61,7 +63,7 @@ record Pipeline(
     if (!repairs.isEmpty() && options.backup().isEmpty()) {
       Planner.validate(shared);
       return Changes.of(shared, repairs, warnings)
-          .limitedTo("the repairs that the nodes need to start");
+          .limitedTo("the repairs that all other steps need");
     }
     requireDiskSpace(shared);
     warnings.addAll(seen.warnings());
@@ -74,12 +76,19 @@ record Pipeline(
     return Changes.of(input, plan, warnings);
   }
 
-  /** The steps that replace damaged certificates and the missing images of static pods. */
+  /** The steps without which nodes cannot start, or the API cannot be queried. */
   private Plan<Action> repairs(PlanInput input, List<Problem> warnings)
       throws InterruptedException {
     PlanRenewal.Renewal renewal = input.get(PlanRenewal.Renewal.class);
     warnings.addAll(renewal.problems());
-    List<Phase<Action>> phases = new ArrayList<>(renewal.repairs());
+    // The check of the certificates depends on these files.
+    Phase<Action> files = LostFiles.plan(input.spec(), input.facts());
+    List<Phase<Action>> phases =
+        new ArrayList<>(files.steps().isEmpty() ? renewal.repairs() : List.of(files));
+    if (phases.isEmpty() && AdminAccess.isLost(hosts, input.spec(), input.facts())) {
+      warnings.add(AdminAccess.problem(input.spec()).asWarning());
+      phases.add(AdminAccess.repair());
+    }
     phases.add(
         PlanMissingImages.plan(
             input.spec(),

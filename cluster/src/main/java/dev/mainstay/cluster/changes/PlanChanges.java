@@ -8,6 +8,7 @@ import dev.mainstay.cluster.adoption.PlanAdoption;
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -18,6 +19,7 @@ import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -267,7 +270,7 @@ public final class PlanChanges {
       Duration timeout) {
     this.hosts = hosts;
     this.observer =
-        new ObserveCluster(hosts, observe.including(Features.paths()), freshId, Map.copyOf(logins));
+        new ObserveCluster(hosts, Features.snapshot(observe), freshId, Map.copyOf(logins));
     this.timeout = timeout;
   }
 
@@ -283,12 +286,12 @@ public final class PlanChanges {
   public Changes plan(ClusterSpec spec, BundleSource source, Wishes wishes)
       throws InterruptedException {
     Pipeline pipeline = new Pipeline(hosts, observer, spec, source, wishes);
-    Changes changes = pipeline.run();
-    long end = System.nanoTime() + timeout.toNanos();
-    while (changes.dependsOnUnknownApi() && System.nanoTime() < end) {
-      Thread.sleep(PAUSE);
-      changes = pipeline.run();
-    }
+    Changes changes =
+        repeatWhile(
+            Changes::dependsOnUnknownApi,
+            pipeline.run(),
+            pipeline::run,
+            Wait.upTo(timeout).every(PAUSE));
     changes = patiently(changes, pipeline::run, Collections.min(List.of(MOMENT, timeout)), PAUSE);
     return changes.dependsOnUnknownApi() ? changes.withoutApi() : changes;
   }
@@ -301,12 +304,18 @@ public final class PlanChanges {
   /** Repeats {@code look} while its plan only waits for the cluster, for at most {@code moment}. */
   static Changes patiently(Changes first, Look look, Duration moment, Duration pause)
       throws InterruptedException {
-    long end = System.nanoTime() + moment.toNanos();
-    Changes changes = first;
-    while (changes.onlyWaits() && System.nanoTime() < end) {
-      Thread.sleep(pause);
-      changes = look.again();
-    }
-    return changes;
+    return repeatWhile(Changes::onlyWaits, first, look, Wait.upTo(moment).every(pause));
+  }
+
+  /** The first plan for which {@code isPremature} is false, or else the last one. */
+  private static Changes repeatWhile(
+      Predicate<Changes> isPremature, Changes first, Look look, Wait wait)
+      throws InterruptedException {
+    List<Changes> plans = new ArrayList<>();
+    wait.untilTrue(() -> {
+      plans.add(plans.isEmpty() ? first : look.again());
+      return !isPremature.test(plans.getLast());
+    });
+    return plans.getLast();
   }
 }

@@ -1,12 +1,15 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.objects.ObjectHealth;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Problem;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Plans the steps that make the cluster match the cluster file. A pure function. */
 public final class Planner {
@@ -31,8 +34,10 @@ public final class Planner {
   }
 
   static List<Problem> warnings(PlanInput input) {
-    return Features.ALL.stream()
-        .flatMap(feature -> feature.warnings(input).stream())
+    return Stream.concat(
+            Features.ALL.stream().flatMap(feature -> feature.warnings(input).stream()),
+            Features.objects(input.spec()).stream()
+                .flatMap(group -> ObjectHealth.unknown(group, input.facts()).stream()))
         .map(Problem::asWarning)
         .toList();
   }

@@ -11,6 +11,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.Role;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -218,7 +219,22 @@ public record HostFacts(
     return isProvisioned() && kubernetes.etcdDataLost() && !traces.isInRestore();
   }
 
-  /** What to do then. */
+  /**
+   * Whether somebody has removed all that kubeadm wrote on this node, as {@code kubeadm reset}
+   * does.
+   */
+  public boolean wasReset() {
+    return isProvisioned()
+        && runtime.setup().lostFiles().contains(NodeSetup.KUBELET_CONFIG)
+        && bindings.manifests().isEmpty()
+        && !traces.paths().contains("/etc/kubernetes/kubelet.conf")
+        && !traces.paths().contains("/etc/kubernetes/pki/ca.key")
+        && (identity.filter(its -> its.role().equals(Role.WORKER.word())).isPresent()
+            || !traces.paths().contains(Traces.ETCD_DATA))
+        && !traces.isInRestore();
+  }
+
+  /** What to do after {@link #hasLostItsMember}. */
   public static Message madeAnew(NodeName master) {
     return Message.of(
         "If the etcd disk is only unmounted, mount it and restart the kubelet. If the data is lost"

@@ -28,13 +28,40 @@ public record NodeRuntime(
     EncryptionState encryption,
     Map<String, Permissions> permissions,
     boolean hasPolicyRules,
-    Preparation preparation) {
+    Preparation preparation,
+    NodeSetup setup) {
   public static final NodeRuntime NONE = parse(Map.of(), Map.of());
 
   public NodeRuntime {
     missingImages = Set.copyOf(missingImages);
     disks = List.copyOf(disks);
     permissions = Map.copyOf(permissions);
+  }
+
+  /** For programs that were written against an earlier release. */
+  public NodeRuntime(
+      StaticPodState staticPods,
+      Set<String> missingImages,
+      List<DiskUsage> disks,
+      Optional<EtcdCrash> etcdCrash,
+      OptionalInt linkMtu,
+      boolean hasNewDropIns,
+      EncryptionState encryption,
+      Map<String, Permissions> permissions,
+      boolean hasPolicyRules,
+      Preparation preparation) {
+    this(
+        staticPods,
+        missingImages,
+        disks,
+        etcdCrash,
+        linkMtu,
+        hasNewDropIns,
+        encryption,
+        permissions,
+        hasPolicyRules,
+        preparation,
+        NodeSetup.parse(Map.of()));
   }
 
   /**
@@ -55,7 +82,8 @@ public record NodeRuntime(
         EncryptionState.parse(lines, manifests.getOrDefault("kube-apiserver", "")),
         Permissions.parse(values(lines, "permissions")),
         lines.containsKey("policy-rules"),
-        Preparation.parse(lines));
+        Preparation.parse(lines),
+        NodeSetup.parse(lines));
   }
 
   private static List<String> values(Map<String, List<String>> lines, String key) {

@@ -5,5 +5,6 @@ import dev.mainstay.model.ErrorCode;
 /** Error codes for the pod network and DNS. */
 public enum NetworkError implements ErrorCode {
   COREFILE_UNSUPPORTED,
+  DNS_SCALED_TO_ZERO,
   NETWORK_MANIFEST_UNREADABLE
 }

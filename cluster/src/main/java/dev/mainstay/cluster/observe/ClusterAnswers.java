@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.observe;
 
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.ApiResponses;
 import dev.mainstay.cluster.observe.ClusterApi.Dns;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterApi.Member;
@@ -11,6 +14,7 @@ import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.DnsSpec;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.Quantity;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -46,13 +50,21 @@ public final class ClusterAnswers {
   private static final String RETIRED = "node-restriction.kubernetes.io/mainstay-retired";
 
   private final Map<String, String> texts = new HashMap<>();
+  private final List<ApiResponse> objects = new ArrayList<>();
 
   private ClusterAnswers(String output) {
-    output
-        .lines()
-        .map(line -> line.split(" ", 2))
-        .filter(words -> words.length == 2)
-        .forEach(words -> texts.put(words[0], KeyedLines.decodeOrEmpty(words[1])));
+    for (String line : output.split("\n", 0)) {
+      String[] words = line.split(" ", 4);
+      if (words.length == 2) {
+        texts.put(words[0], KeyedLines.decodeOrEmpty(words[1]));
+      } else if (words[0].equals("object") && words.length > 2 && words[2].matches("\\d{3}")) {
+        objects.add(
+            ApiResponse.of(
+                ApiRequest.get(words[1]),
+                Integer.parseInt(words[2]),
+                words.length == 4 ? words[3] : ""));
+      }
+    }
   }
 
   /**
@@ -145,7 +157,8 @@ public final class ClusterAnswers {
                         ApiJson::name,
                         runtime ->
                             runtime.label("app.kubernetes.io/managed-by").equals("mainstay"))),
-            ClusterApi.recordedIn(description)));
+            ClusterApi.recordedIn(description),
+            ApiResponses.of(objects)));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.observe;
 
+import dev.mainstay.cluster.api.ApiResponses;
 import dev.mainstay.cluster.remote.GoJson;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
@@ -32,6 +33,7 @@ import java.util.function.Predicate;
  * @param hasNetworkPolicies whether any namespace has a NetworkPolicy
  * @param runtimeClasses whether Mainstay created it, for each RuntimeClass by name
  * @param recorded the cluster file as the cluster last stored it; empty where it has none
+ * @param objects the responses to the further reads that the features have declared
  */
 public record ClusterApi(
     List<KubeNode> nodes,
@@ -48,7 +50,8 @@ public record ClusterApi(
     Map<String, NodeMarks> deleted,
     boolean hasNetworkPolicies,
     Map<String, Boolean> runtimeClasses,
-    Optional<ClusterSpec> recorded) {
+    Optional<ClusterSpec> recorded,
+    ApiResponses objects) {
 
   private static final class Nodes extends IndexedList<String, KubeNode> {
     private Nodes(List<KubeNode> nodes) {
@@ -62,6 +65,42 @@ public record ClusterApi(
 
   public ClusterApi {
     nodes = Nodes.of(nodes);
+  }
+
+  /** Without further reads. */
+  public ClusterApi(
+      List<KubeNode> nodes,
+      List<Workload> workloads,
+      List<Member> members,
+      Set<String> endpoints,
+      String description,
+      Stored stored,
+      Dns dns,
+      Set<String> strangers,
+      long revision,
+      Set<String> newer,
+      boolean full,
+      Map<String, NodeMarks> deleted,
+      boolean hasNetworkPolicies,
+      Map<String, Boolean> runtimeClasses,
+      Optional<ClusterSpec> recorded) {
+    this(
+        nodes,
+        workloads,
+        members,
+        endpoints,
+        description,
+        stored,
+        dns,
+        strangers,
+        revision,
+        newer,
+        full,
+        deleted,
+        hasNetworkPolicies,
+        runtimeClasses,
+        recorded,
+        ApiResponses.NONE);
   }
 
   /** Decodes the stored configuration in {@code description}, once for all who need it. */
@@ -359,7 +398,8 @@ public record ClusterApi(
         Map.copyOf(deleted),
         hasNetworkPolicies,
         runtimeClasses,
-        recorded);
+        recorded,
+        objects);
   }
 
   /** Whether {@code master} is a member of its etcd, as far as names and who answers there say. */

@@ -230,6 +230,7 @@ public record ClusterFacts(
                 master,
                 host ->
                     host.isProvisioned()
+                        && !host.wasReset()
                         && !host.traces().isRetired()
                         && !host.traces().isHeld()
                         && !host.hasOtherRole(master)))

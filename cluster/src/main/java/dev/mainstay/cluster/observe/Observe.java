@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.observe;
 
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.KnownBlocks;
@@ -8,6 +9,7 @@ import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.ScriptError;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Inspects all hosts in parallel, then queries one ready master about the cluster. Changes nothing.
@@ -48,6 +51,7 @@ public final class Observe {
   private final Clock clock;
   private final Duration apiTimeout;
   private final List<String> paths;
+  private final Function<ClusterSpec, List<ApiRequest>> reads;
   private final KnownBlocks blocks = new KnownBlocks();
 
   public Observe(Hosts hosts, Clock clock) {
@@ -56,19 +60,28 @@ public final class Observe {
 
   /** {@code apiTimeout} is how long a failing query of the API is repeated. */
   public Observe(Hosts hosts, Clock clock, Duration apiTimeout) {
-    this(hosts, clock, apiTimeout, List.of());
+    this(hosts, clock, apiTimeout, List.of(), _ -> List.of());
   }
 
-  private Observe(Hosts hosts, Clock clock, Duration apiTimeout, List<String> paths) {
+  private Observe(
+      Hosts hosts,
+      Clock clock,
+      Duration apiTimeout,
+      List<String> paths,
+      Function<ClusterSpec, List<ApiRequest>> reads) {
+    this.reads = reads;
     this.paths = paths;
     this.apiTimeout = apiTimeout;
     this.hosts = hosts;
     this.clock = clock;
   }
 
-  /** The same, but it also reports the digests and modes of these files. */
-  public Observe including(List<String> files) {
-    return new Observe(hosts, clock, apiTimeout, files);
+  /**
+   * The same, but it also reports the digests and modes of {@code files}, and sends the GET
+   * requests that {@code objects} returns.
+   */
+  public Observe including(List<String> files, Function<ClusterSpec, List<ApiRequest>> objects) {
+    return new Observe(hosts, clock, apiTimeout, files, objects);
   }
 
   public Clock clock() {
@@ -134,7 +147,7 @@ public final class Observe {
    */
   public Optional<ClusterApi> askAny(ClusterSpec spec, Map<NodeName, HostFacts> facts)
       throws InterruptedException {
-    return askAny(ready(spec, facts), apiTimeout, this::ask);
+    return askAny(ready(spec, facts), apiTimeout, master -> ask(spec, master));
   }
 
   /** Queries a master. The result is empty if its API server does not respond. */
@@ -152,27 +165,26 @@ public final class Observe {
     if (masters.isEmpty()) {
       return Optional.empty();
     }
-    long giveUp = System.nanoTime() + patience.toNanos();
-    while (true) {
-      Optional<ClusterApi> furthest = Optional.empty();
-      for (NodeSpec master : masters) {
-        Optional<ClusterApi> api = question.ask(master);
-        if (api.isPresent()
-            && masters.stream().map(NodeSpec::name).allMatch(api.get()::hasMember)) {
-          return api;
-        }
-        if (furthest.isEmpty() || revision(api) > revision(furthest)) {
-          furthest = api;
-        }
+    return Wait.upTo(patience)
+        .every(PAUSE)
+        .<ClusterApi>until(
+            () -> askEach(masters, question).map(Wait::done).orElse(Wait.pending("")))
+        .value();
+  }
+
+  private static Optional<ClusterApi> askEach(List<NodeSpec> masters, Question question)
+      throws InterruptedException {
+    Optional<ClusterApi> furthest = Optional.empty();
+    for (NodeSpec master : masters) {
+      Optional<ClusterApi> api = question.ask(master);
+      if (api.isPresent() && masters.stream().map(NodeSpec::name).allMatch(api.get()::hasMember)) {
+        return api;
       }
-      if (furthest.isPresent()) {
-        return furthest;
+      if (furthest.isEmpty() || revision(api) > revision(furthest)) {
+        furthest = api;
       }
-      if (System.nanoTime() > giveUp) {
-        return Optional.empty();
-      }
-      Thread.sleep(PAUSE);
     }
+    return furthest;
   }
 
   private static long revision(Optional<ClusterApi> api) {
@@ -286,8 +298,18 @@ public final class Observe {
 
   /** The same where an answer after {@code deadline} is none. */
   public Optional<ClusterApi> ask(NodeSpec master, Duration deadline) throws InterruptedException {
+    return ask(master, List.of(), deadline);
+  }
+
+  /** The same with the objects that the cluster of {@code spec} needs. */
+  public Optional<ClusterApi> ask(ClusterSpec spec, NodeSpec master) throws InterruptedException {
+    return ask(master, reads.apply(spec).stream().map(ApiRequest::path).toList(), ANSWER);
+  }
+
+  private Optional<ClusterApi> ask(NodeSpec master, List<String> objects, Duration deadline)
+      throws InterruptedException {
     try {
-      Output output = new RemoteScripts(hosts).look(master, "observe/cluster", List.of(), deadline);
+      Output output = new RemoteScripts(hosts).look(master, "observe/cluster", objects, deadline);
       return output.isSuccess() ? ClusterAnswers.parse(output.stdout()) : Optional.empty();
     } catch (Failure lost) {
       return Optional.empty();

@@ -3,7 +3,8 @@ package dev.mainstay.cluster.outcomes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.ApiResponses;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.Queries;
@@ -19,7 +20,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -65,22 +65,23 @@ public record CheckOutcomes(RemoteScripts remote, ClusterState cluster, Clock cl
   }
 
   private List<Problem> round(boolean isThorough) throws InterruptedException {
-    ApiReader api = api();
+    KubeClient api = api();
     ApiClock time = ApiClock.of(cluster, clock);
     ControlPlaneActivity controlPlane = new ControlPlaneActivity(api, cluster.spec(), isThorough);
     List<ApiRequest> lists =
         List.of(
             Restrictions.STANDARD, ServiceRules.SLICES, PodStarts.STARTING, PodStarts.UNSCHEDULED);
-    SingleFlight<ApiReader, Map<ApiRequest, ApiResponse>> query = new SingleFlight<>();
+    SingleFlight<KubeClient, ApiResponses> query = new SingleFlight<>();
     query.begin(
         api,
-        () -> api.send(Stream.concat(lists.stream(), controlPlane.requests().stream()).toList()));
+        () ->
+            api.tryRead(Stream.concat(lists.stream(), controlPlane.requests().stream()).toList()));
     List<Problem> problems = new ArrayList<>();
     List<NodeInspection> nodes = inspect(problems::add);
     List<NodeInspection> ready = nodes.stream().filter(node -> node.kube().ready()).toList();
-    Map<ApiRequest, ApiResponse> responses =
-        query.take(api, Duration.ofSeconds(isThorough ? 30 : 10)).orElse(Map.of());
-    if (lists.stream().anyMatch(list -> ApiReader.body(responses, list).isEmpty())) {
+    ApiResponses responses =
+        query.take(api, Duration.ofSeconds(isThorough ? 30 : 10)).orElse(ApiResponses.NONE);
+    if (lists.stream().anyMatch(list -> responses.object(list).isEmpty())) {
       problems.add(
           unknown("kube-apiserver", "the leaders, the pending pods and the Service rules"));
     }
@@ -89,24 +90,25 @@ public record CheckOutcomes(RemoteScripts remote, ClusterState cluster, Clock cl
             ? Restrictions.query(api)
             : Restrictions.of(
                 cluster.facts().api().orElseThrow().hasNetworkPolicies()
-                    ? List.of(ApiReader.body(responses, Restrictions.STANDARD))
+                    ? List.of(responses.object(Restrictions.STANDARD))
                     : List.of());
     NodeDefects.of(nodes).stream().flatMap(NodeDefects::problems).forEach(problems::add);
     problems.addAll(
         new PathHealth(new Queries(remote), cluster, isThorough).check(ready, restrictions));
     problems.addAll(controlPlane.problems(responses, time));
     problems.addAll(new PodStarts(api, time).problems(ready, responses));
-    problems.addAll(new SystemPods(api, cluster, time).problems(nodes));
+    problems.addAll(new SystemPods(api, new Queries(remote), cluster, time).problems(nodes));
     problems.addAll(
         ServiceRules.problems(
-            cluster.spec().network(), ready, ApiReader.body(responses, ServiceRules.SLICES), time));
+            cluster.spec().network(), ready, responses.object(ServiceRules.SLICES), time));
     ServiceRules.unchecked(ready).ifPresent(problems::add);
-    OutdatedNameservers.find(cluster, nodes, api).ifPresent(problems::add);
+    OutdatedNameservers.find(cluster, nodes, api, new Queries(remote)).ifPresent(problems::add);
     return problems;
   }
 
-  ApiReader api() {
-    return new ApiReader(remote, Observe.ready(cluster.spec(), cluster.facts().hosts()));
+  KubeClient api() {
+    return KubeClient.checking(
+        "the API", remote, Observe.ready(cluster.spec(), cluster.facts().hosts()));
   }
 
   /** Inspects the nodes that are in service, and warns about those where that fails. */

@@ -4,6 +4,9 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.ApiResponses;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
@@ -20,7 +23,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Checks that the controllers have leaders, and that the API accepts pods. */
-record ControlPlaneActivity(ApiReader api, ClusterSpec spec, boolean isThorough) {
+record ControlPlaneActivity(KubeClient api, ClusterSpec spec, boolean isThorough) {
   private static final String LEASES =
       "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/";
   private static final List<String> CONTROLLERS =
@@ -67,16 +70,16 @@ record ControlPlaneActivity(ApiReader api, ClusterSpec spec, boolean isThorough)
         .with("timeout", isThorough ? "12s" : "1s");
   }
 
-  List<Problem> problems(Map<ApiRequest, ApiResponse> responses, ApiClock clock)
-      throws InterruptedException {
+  List<Problem> problems(ApiResponses responses, ApiClock clock) throws InterruptedException {
     List<Problem> problems = new ArrayList<>();
     for (String name : CONTROLLERS) {
       Optional<JsonNode> expired =
-          ApiReader.body(responses, ApiRequest.get(LEASES + name))
+          responses
+              .object(ApiRequest.get(LEASES + name))
               .filter(lease ->
                   usesLease(name)
                       && clock.isOlder(
-                          ApiReader.text(lease, "/spec/renewTime"),
+                          Fields.text(lease, "/spec/renewTime"),
                           ELECTION.plusSeconds(
                               Math.max(15, lease.at("/spec/leaseDurationSeconds").asInt(0)))));
       if (expired.isPresent()) {
@@ -86,7 +89,7 @@ record ControlPlaneActivity(ApiReader api, ClusterSpec spec, boolean isThorough)
     // A policy that denies this pod is working. Only a server error shows that no pod gets through.
     Optional<ApiResponse> rejected =
         NAMESPACES.stream()
-            .flatMap(namespace -> Stream.ofNullable(responses.get(createPod(namespace))))
+            .map(namespace -> responses.to(createPod(namespace)))
             .filter(response ->
                 response.status() >= 500 && !response.message().contains("denied the request"))
             .findFirst();
@@ -95,17 +98,18 @@ record ControlPlaneActivity(ApiReader api, ClusterSpec spec, boolean isThorough)
       problems.add(
           isThorough && !WEBHOOK.matcher(message).find()
               ? CheckOutcomes.unknown(
-                  "kube-apiserver", "whether new pods are accepted: " + ApiReader.quote(message))
+                  "kube-apiserver",
+                  "whether new pods are accepted: " + ClusterMessages.quote(message))
               : Problem.error(
                   OutcomeError.PODS_REJECTED,
                   "kube-apiserver",
-                  "new pods are rejected: " + ApiReader.quote(message),
+                  "new pods are rejected: " + ClusterMessages.quote(message),
                   webhookAdvice(message)));
     }
-    ApiReader.items(ApiReader.body(responses, EXTENSIONS))
+    Fields.items(responses.object(EXTENSIONS))
         .filter(service ->
-            ApiReader.text(ApiReader.condition(service, "Available"), "/status").equals("False"))
-        .map(service -> ApiReader.text(service, "/metadata/name"))
+            Fields.text(Fields.condition(service, "Available"), "/status").equals("False"))
+        .map(service -> Fields.text(service, "/metadata/name"))
         .forEach(name ->
             problems.add(
                 Problem.warning(
@@ -132,8 +136,8 @@ record ControlPlaneActivity(ApiReader api, ClusterSpec spec, boolean isThorough)
             "merge-patch+json",
             "{\"spec\": {\"holderIdentity\": \"dry-run\"}}");
     Optional<String> rejection =
-        api.send(isThorough ? List.of(renewal) : List.of()).values().stream()
-            .filter(response -> !response.isSuccess())
+        api.tryRead(isThorough ? List.of(renewal) : List.of()).byRequest().values().stream()
+            .filter(response -> !response.isSuccess() && response.status() != 0)
             .map(ApiResponse::message)
             .findFirst();
     return Problem.error(
@@ -141,12 +145,13 @@ record ControlPlaneActivity(ApiReader api, ClusterSpec spec, boolean isThorough)
         component,
         "has had no leader since %s, so %s%s"
             .formatted(
-                ApiReader.text(lease, "/spec/renewTime").replaceFirst("[.]\\d+", ""),
+                Fields.text(lease, "/spec/renewTime").replaceFirst("[.]\\d+", ""),
                 component.equals("kube-scheduler")
                     ? "no pod is scheduled"
                     : "no pod is created or replaced",
                 rejection
-                    .map(message -> "; its Lease cannot be updated: " + ApiReader.quote(message))
+                    .map(message ->
+                        "; its Lease cannot be updated: " + ClusterMessages.quote(message))
                     .orElse("")),
         rejection.isPresent()
             ? webhookAdvice(rejection.get())
@@ -166,13 +171,13 @@ record ControlPlaneActivity(ApiReader api, ClusterSpec spec, boolean isThorough)
     if (isThorough && webhook.find()) {
       for (String kind :
           List.of("validatingwebhookconfiguration", "mutatingwebhookconfiguration")) {
-        ApiReader.items(
-                api.get(ApiRequest.get("/apis/admissionregistration.k8s.io/v1/" + kind + "s")))
+        Fields.items(
+                api.tryGet(ApiRequest.get("/apis/admissionregistration.k8s.io/v1/" + kind + "s")))
             .filter(item ->
                 item.path("webhooks")
                     .valueStream()
-                    .anyMatch(one -> ApiReader.text(one, "/name").equals(webhook.group(1))))
-            .forEach(item -> candidates.add(kind + "/" + ApiReader.text(item, "/metadata/name")));
+                    .anyMatch(one -> Fields.text(one, "/name").equals(webhook.group(1))))
+            .forEach(item -> candidates.add(kind + "/" + Fields.text(item, "/metadata/name")));
       }
     }
     return candidates.size() == 1

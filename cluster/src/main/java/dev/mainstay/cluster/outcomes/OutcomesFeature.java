@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.outcomes;
 
+import dev.mainstay.cluster.health.NodeRegistration;
 import dev.mainstay.cluster.network.dns.RestartDns;
 import dev.mainstay.cluster.nodes.lifecycle.NodeLifecycle;
 import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
@@ -13,6 +14,7 @@ import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.pipeline.StatusProbe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.NodeScript;
 import dev.mainstay.cluster.steps.StepContext;
@@ -71,7 +73,9 @@ public final class OutcomesFeature implements Feature {
     observation.record(
         new Found(
             NodeDefects.of(nodes),
-            OutdatedNameservers.find(check.cluster(), nodes, check.api()).isPresent()));
+            OutdatedNameservers.find(
+                    check.cluster(), nodes, check.api(), new Queries(check.remote()))
+                .isPresent()));
   }
 
   /** Nodes are repaired before any drain, whose pods need them. */
@@ -95,13 +99,18 @@ public final class OutcomesFeature implements Feature {
         nodes.stream()
             .noneMatch(one ->
                 rebooted.contains(one.seen().node().name()) && one.flannelDamage().isPresent());
-    nodes.forEach(node -> repair(plan, node, restartsFlannel));
+    // The other nodes get their routes to a Node that registered again only after its own repair.
+    boolean awaitsNode =
+        plan.spec().nodes().stream()
+            .anyMatch(node ->
+                NodeRegistration.otherPodRange(plan.spec(), plan.facts(), node).isPresent());
+    nodes.forEach(node -> repair(plan, node, restartsFlannel && !awaitsNode));
   }
 
   private static void repair(Planning plan, NodeDefects defects, boolean restartsFlannel) {
     NodeSpec node = defects.seen().node();
     Set<String> after = NodeLifecycle.of(plan).prepared(node);
-    after.addAll(plan.after(Milestone.MASTERS_RECONFIGURED));
+    after.addAll(plan.after(Milestone.MASTERS_RECONFIGURED, Milestone.OBJECTS_RESTORED));
     if (defects.hasFlannelStarted() && restartsFlannel) {
       defects
           .flannelDamage()

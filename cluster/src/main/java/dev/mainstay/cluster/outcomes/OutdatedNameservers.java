@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.outcomes;
 
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.Queries;
@@ -19,7 +20,8 @@ final class OutdatedNameservers {
   private OutdatedNameservers() {}
 
   /** The worst case among the CoreDNS pods. Queries the API only if a pod differs from its host. */
-  static Optional<Problem> find(ClusterState cluster, List<NodeInspection> nodes, ApiReader api)
+  static Optional<Problem> find(
+      ClusterState cluster, List<NodeInspection> nodes, KubeClient api, Queries queries)
       throws InterruptedException {
     DnsSpec dns = cluster.spec().network().dns();
     if (!dns.managed()
@@ -36,13 +38,13 @@ final class OutdatedNameservers {
             .flatMap(node ->
                 node.pods().stream()
                     .filter(Sandbox::isCoreDns)
-                    .flatMap(pod -> compare(new Queries(api.remote()), node, pod).stream()))
+                    .flatMap(pod -> compare(queries, node, pod).stream()))
             .min(Comparator.comparing(Problem::severity));
     return worst.isPresent() && usesHostSettings(api) ? worst : Optional.empty();
   }
 
-  private static boolean usesHostSettings(ApiReader api) throws InterruptedException {
-    return api.get(ApiRequest.get("/apis/apps/v1/namespaces/kube-system/deployments/coredns"))
+  private static boolean usesHostSettings(KubeClient api) throws InterruptedException {
+    return api.tryGet(ApiRequest.get("/apis/apps/v1/namespaces/kube-system/deployments/coredns"))
         .map(deployment -> deployment.at("/spec/template/spec"))
         .filter(pod ->
             pod.path("dnsPolicy").asString("").equals("Default")

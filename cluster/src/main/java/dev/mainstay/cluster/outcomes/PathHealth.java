@@ -217,7 +217,7 @@ record PathHealth(Queries queries, ClusterState cluster, boolean isThorough) {
             Duration.ofSeconds(10))
         .stream()
         .flatMap(String::lines)
-        .map(line -> "; " + ApiReader.quote(line))
+        .map(line -> "; " + ClusterMessages.quote(line))
         .collect(Collectors.joining());
   }
 }

@@ -1,11 +1,13 @@
 package dev.mainstay.cluster.outcomes;
 
-import static dev.mainstay.cluster.outcomes.ApiReader.condition;
-import static dev.mainstay.cluster.outcomes.ApiReader.text;
+import static dev.mainstay.cluster.api.Fields.condition;
+import static dev.mainstay.cluster.api.Fields.text;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.ApiResponses;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
@@ -27,7 +29,7 @@ import tools.jackson.databind.JsonNode;
  * <p>A pod is evidence only if it asks nothing special of its sandbox, and if no later pod has
  * started.
  */
-record PodStarts(ApiReader api, ApiClock clock) {
+record PodStarts(KubeClient api, ApiClock clock) {
   /** Unschedulable pods have a list of their own, so that they cannot fill this one. */
   static final ApiRequest STARTING = pending("spec.nodeName!=");
 
@@ -62,12 +64,12 @@ record PodStarts(ApiReader api, ApiClock clock) {
   }
 
   /** {@code nodes} are Ready. */
-  List<Problem> problems(List<NodeInspection> nodes, Map<ApiRequest, ApiResponse> responses)
+  List<Problem> problems(List<NodeInspection> nodes, ApiResponses responses)
       throws InterruptedException {
     Map<String, NodeInspection> byName =
         nodes.stream().collect(Collectors.toMap(node -> node.kube().name(), Function.identity()));
     List<JsonNode> stuck =
-        ApiReader.items(ApiReader.body(responses, STARTING))
+        Fields.items(responses.object(STARTING))
             .filter(pod -> isOrdinary(pod) && !hasSandbox(pod))
             .filter(pod ->
                 Optional.ofNullable(byName.get(text(pod, "/spec/nodeName")))
@@ -75,13 +77,12 @@ record PodStarts(ApiReader api, ApiClock clock) {
                     .isPresent())
             .limit(MOST_PODS)
             .toList();
-    Map<ApiRequest, ApiResponse> events =
-        api.send(stuck.stream().map(PodStarts::warnings).toList());
+    ApiResponses events = api.tryRead(stuck.stream().map(PodStarts::warnings).toList());
     List<Problem> problems = new ArrayList<>();
     for (NodeInspection node : nodes) {
       stuck.stream()
           .filter(pod -> text(pod, "/spec/nodeName").equals(node.kube().name()))
-          .flatMap(pod -> failure(node, pod, ApiReader.body(events, warnings(pod))).stream())
+          .flatMap(pod -> failure(node, pod, events.object(warnings(pod))).stream())
           .findFirst()
           .ifPresent(problems::add);
     }
@@ -90,7 +91,7 @@ record PodStarts(ApiReader api, ApiClock clock) {
             .map(NodeInspection::lastStart)
             .max(Comparator.naturalOrder())
             .orElse(clock.now());
-    List<JsonNode> unscheduled = ApiReader.items(ApiReader.body(responses, UNSCHEDULED)).toList();
+    List<JsonNode> unscheduled = Fields.items(responses.object(UNSCHEDULED)).toList();
     // The scheduler gives each pod that it has seen a node or a condition. With a long queue, it is
     // only busy.
     unscheduled.stream()
@@ -114,7 +115,7 @@ record PodStarts(ApiReader api, ApiClock clock) {
   }
 
   private Optional<Problem> failure(NodeInspection node, JsonNode pod, Optional<JsonNode> events) {
-    return ApiReader.items(events)
+    return Fields.items(events)
         .filter(event -> clock.isOlder(text(event, "/lastTimestamp"), RECENT.negated()))
         .max(Comparator.comparing(event -> text(event, "/lastTimestamp")))
         .filter(event -> !clock.isOlder(text(event, "/lastTimestamp"), RECENT))
@@ -130,7 +131,8 @@ record PodStarts(ApiReader api, ApiClock clock) {
             Problem.error(
                 OutcomeError.PODS_NOT_STARTING,
                 node.name(),
-                "cannot start pods, such as %s: %s".formatted(name(pod), ApiReader.quote(why)),
+                "cannot start pods, such as %s: %s"
+                    .formatted(name(pod), ClusterMessages.quote(why)),
                 Message.of(
                     "Run %s, which restores Mainstay's binaries, images and files. If the error"
                         + " remains, fix what it names on the host, or run %s.",

@@ -79,7 +79,7 @@ public record Probe(int pid, Kind kind, Address address, String data) {
             switch (its.getLast()) {
               case "passed" -> "";
               case "sent", "failed" -> "no response";
-              default -> ApiReader.quote(its.getLast().replaceFirst("failed ", ""));
+              default -> ClusterMessages.quote(its.getLast().replaceFirst("failed ", ""));
             };
         replies.merge(
             probes.get(i), new Reply(failure), (one, other) -> one.passed() ? one : other);

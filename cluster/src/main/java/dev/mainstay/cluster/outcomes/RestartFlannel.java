@@ -7,6 +7,7 @@ import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
@@ -35,21 +36,20 @@ record RestartFlannel(NodeSpec node, long peers) implements RunnableAction {
             "outcomes/restart-flannel",
             List.of(),
             StepContext.HOST_DEADLINE);
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    for (Optional<String> damage = damage(context); damage.isPresent(); damage = damage(context)) {
-      if (System.nanoTime() > end || context.remote().endsWaits()) {
-        throw new Failure.Failed(
-            OutcomeError.POD_NETWORK_DAMAGED,
-            node.name().value(),
-            "flannel was restarted, but " + damage.get(),
-            Message.of(
-                "Run %s to find the cause, or %s to rebuild the node's network.",
-                mainstay("status"), mainstay("apply --reboot " + node.name())));
-      }
-      progress.at(damage.get());
-      Thread.sleep(Duration.ofMillis(500));
-    }
-    return true;
+    return context
+        .remote()
+        .waitUpTo(TIMEOUT)
+        .every(Duration.ofMillis(500))
+        .reporting(progress::at)
+        .until(() -> damage(context).map(Wait::<Boolean>pending).orElse(Wait.done()))
+        .orThrow(why ->
+            new Failure.Failed(
+                OutcomeError.POD_NETWORK_DAMAGED,
+                node.name().value(),
+                "flannel was restarted, but " + why,
+                Message.of(
+                    "Run %s to find the cause, or %s to rebuild the node's network.",
+                    mainstay("status"), mainstay("apply --reboot " + node.name()))));
   }
 
   private Optional<String> damage(StepContext context) throws InterruptedException {

@@ -1,10 +1,11 @@
 package dev.mainstay.cluster.outcomes;
 
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.ApiResponses;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.remote.Excerpt;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,36 +27,36 @@ public record Restrictions(Set<String> namespaces) {
         ? UNKNOWN
         : new Restrictions(
             lists.stream()
-                .flatMap(ApiReader::items)
-                .map(policy -> ApiReader.text(policy, "/metadata/namespace"))
+                .flatMap(Fields::items)
+                .map(policy -> Fields.text(policy, "/metadata/namespace"))
                 .collect(Collectors.toSet()));
   }
 
   /**
    * Includes the policy kinds of pod networks, such as CiliumNetworkPolicy and GlobalNetworkPolicy.
    */
-  public static Restrictions query(ApiReader api) throws InterruptedException {
+  public static Restrictions query(KubeClient api) throws InterruptedException {
     List<ApiRequest> lists =
-        ApiReader.items(api.get(ApiRequest.discover("/apis")))
+        Fields.items(api.tryGet(ApiRequest.discover("/apis")))
             .flatMap(group ->
                 group
                     .at("/versions/0/resources")
                     .valueStream()
-                    .map(kind -> ApiReader.text(kind, "/resource"))
+                    .map(kind -> Fields.text(kind, "/resource"))
                     .filter(resource -> resource.matches("[a-z]*networkpolicies"))
                     .map(resource ->
                         String.join(
                             "/",
                             "/apis",
-                            ApiReader.text(group, "/metadata/name"),
-                            ApiReader.text(group, "/versions/0/version"),
+                            Fields.text(group, "/metadata/name"),
+                            Fields.text(group, "/versions/0/version"),
                             resource)))
             .map(ApiRequest::listMetadata)
             .toList();
-    Map<ApiRequest, ApiResponse> responses = api.send(lists);
+    ApiResponses responses = api.tryRead(lists);
     return lists.isEmpty()
         ? UNKNOWN
-        : of(lists.stream().map(list -> ApiReader.body(responses, list)).toList());
+        : of(lists.stream().map(list -> responses.object(list)).toList());
   }
 
   public boolean applyTo(String namespace) {

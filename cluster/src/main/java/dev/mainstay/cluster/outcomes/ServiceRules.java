@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.outcomes;
 
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
@@ -34,9 +35,9 @@ final class ServiceRules {
       return List.of();
     }
     Instant changed =
-        ApiReader.items(slices)
+        Fields.items(slices)
             .flatMap(slice -> slice.at("/metadata/managedFields").valueStream())
-            .map(update -> ApiReader.text(update, "/time"))
+            .map(update -> Fields.text(update, "/time"))
             .filter(time -> clock.isOlder(time, DELAY))
             .map(clock::earliest)
             .max(Comparator.naturalOrder())

@@ -1,9 +1,11 @@
 package dev.mainstay.cluster.outcomes;
 
-import static dev.mainstay.cluster.outcomes.ApiReader.text;
+import static dev.mainstay.cluster.api.Fields.text;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.Queries;
@@ -22,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 /**
  * Finds out why a pod of CoreDNS, kube-proxy or the pod network fails on a node that is in service.
  */
-record SystemPods(ApiReader api, ClusterState cluster, ApiClock clock) {
+record SystemPods(KubeClient api, Queries queries, ClusterState cluster, ApiClock clock) {
   private record Workload(String name, String namespace, String label) {}
 
   private static final List<Workload> WORKLOADS =
@@ -44,8 +46,8 @@ record SystemPods(ApiReader api, ClusterState cluster, ApiClock clock) {
     List<Problem> problems = new ArrayList<>();
     for (Workload workload : WORKLOADS) {
       if (unhealthy.contains(workload.name())) {
-        ApiReader.items(
-                api.get(
+        Fields.items(
+                api.tryGet(
                     ApiRequest.get("/api/v1/namespaces/" + workload.namespace() + "/pods")
                         .with("labelSelector", "k8s-app=" + workload.label())))
             .flatMap(pod ->
@@ -76,7 +78,7 @@ record SystemPods(ApiReader api, ClusterState cluster, ApiClock clock) {
         !isUnready && container.findValuesAsString("reason").contains("OOMKilled")
             ? "it ran out of memory"
             : hasLog
-                ? new Queries(api.remote())
+                ? queries
                     .run(
                         node,
                         "outcomes/pod-log",
@@ -93,7 +95,7 @@ record SystemPods(ApiReader api, ClusterState cluster, ApiClock clock) {
                 .formatted(
                     node.name(),
                     hasLog ? "is not ready, and logs" : "fails",
-                    ApiReader.quote(detail)),
+                    ClusterMessages.quote(detail)),
             Message.of(
                 "Undo any recent edit of the workload, its ConfigMap or its ClusterRole. If an"
                     + " image is missing, run %s. Then restart the pod with `kubectl -n %s delete"
@@ -103,7 +105,7 @@ record SystemPods(ApiReader api, ClusterState cluster, ApiClock clock) {
 
   /** A node that is not Ready would be the more likely cause. */
   private Optional<Problem> unschedulable(Workload workload, JsonNode pod) {
-    return Optional.of(ApiReader.condition(pod, "PodScheduled"))
+    return Optional.of(Fields.condition(pod, "PodScheduled"))
         .filter(condition -> text(condition, "/reason").equals("Unschedulable"))
         .filter(_ ->
             cluster.facts().api().orElseThrow().nodes().stream()
@@ -112,7 +114,8 @@ record SystemPods(ApiReader api, ClusterState cluster, ApiClock clock) {
             Problem.error(
                 OutcomeError.SYSTEM_POD_FAILING,
                 workload.name(),
-                "its pod cannot be scheduled: " + ApiReader.quote(text(condition, "/message")),
+                "its pod cannot be scheduled: "
+                    + ClusterMessages.quote(text(condition, "/message")),
                 "Uncordon a node, make room on one, or undo any recent edit of the workload."));
   }
 }

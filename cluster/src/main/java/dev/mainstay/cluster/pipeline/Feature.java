@@ -32,6 +32,14 @@ public interface Feature {
     return (_, _) -> List.of();
   }
 
+  /**
+   * Pure: its objects in the API. The one query of the API reads them, the status reports those
+   * that are missing or broken, and an apply restores them.
+   */
+  default List<ObjectGroup> objects(ClusterSpec spec) {
+    return List.of();
+  }
+
   /** Checks the hosts before any artifact is downloaded. An error stops a plan. */
   default List<Problem> preflight(Hosts hosts, ClusterState cluster, Purpose purpose)
       throws InterruptedException {

@@ -20,6 +20,8 @@ public enum Milestone {
   CERTIFICATES_RENEWED,
   /** Masters that moved, or whose static pods differed, run with their new configuration. */
   MASTERS_RECONFIGURED,
+  /** The API objects that nodes and system pods need are intact. */
+  OBJECTS_RESTORED,
   /** Every host has its artifacts, files and images. */
   HOSTS_PREPARED,
   /** Running nodes have what their kubelets need before they get new settings. */

@@ -114,7 +114,11 @@ public final class Planning {
 
   /** The steps after which the API responds, and no running node is still to be changed. */
   public Set<String> afterNodeUpdates() {
-    return after(Milestone.API_AVAILABLE, Milestone.SETTINGS_STORED, Milestone.NODES_UPDATED);
+    return after(
+        Milestone.API_AVAILABLE,
+        Milestone.OBJECTS_RESTORED,
+        Milestone.SETTINGS_STORED,
+        Milestone.NODES_UPDATED);
   }
 
   /** Whether the objects in the API were observed, or the cluster is new. */

@@ -36,6 +36,10 @@ public enum StepReason implements ClusterReason {
   NETWORK_DIFFERS(Autonomy.FOR_UPGRADE),
   /** NetworkPolicies are not enforced as the file specifies. */
   POLICIES_DIFFER(Autonomy.FOR_UPGRADE),
+  /** An API object of the cluster's own components is missing or broken. */
+  OBJECT_DAMAGED(Autonomy.NEVER),
+  /** A static pod manifest or a file of the kubelet is missing. */
+  NODE_FILE_LOST(Autonomy.NEVER),
   /** The file has an add-on that is not installed. */
   ADDON_MISSING(Autonomy.NEVER),
   /** The chart, the manifests or the values of an add-on have changed. */

@@ -7,6 +7,7 @@ import dev.mainstay.cluster.causes.Causes;
 import dev.mainstay.cluster.causes.ExplainProblems;
 import dev.mainstay.cluster.causes.Outage;
 import dev.mainstay.cluster.certificates.HostCertificates;
+import dev.mainstay.cluster.certificates.SharedKeys;
 import dev.mainstay.cluster.etcd.EtcdMembers;
 import dev.mainstay.cluster.etcd.members.Peers;
 import dev.mainstay.cluster.etcd.members.Quorum;
@@ -16,6 +17,8 @@ import dev.mainstay.cluster.health.SplitBrain;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.nodes.remove.ExpectedRemovals;
+import dev.mainstay.cluster.objects.ObjectError;
+import dev.mainstay.cluster.objects.ObjectHealth;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
@@ -62,9 +65,10 @@ public final class AssessStatus {
     problems.addAll(probes);
     List<NodeStatus> nodes = new ArrayList<>();
     HostsBlock block = facts.hostsBlock(spec);
+    SharedKeys keys = SharedKeys.compare(spec, certificates);
     for (NodeSpec node : spec.nodes()) {
       HostHealth health = healths.getOrDefault(node.name(), HostHealth.NONE);
-      HostCertificates its = certificates.getOrDefault(node.name(), HostCertificates.NONE);
+      HostCertificates its = keys.hosts().getOrDefault(node.name(), HostCertificates.NONE);
       nodes.add(new AssessNode(cluster, node, health, problems).status(block, files, its, now));
     }
     List<Problem> blind =
@@ -77,8 +81,12 @@ public final class AssessStatus {
     Peers peers = Peers.of(facts);
     problems.addAll(etcdProblems(spec, facts, peers));
     Features.ALL.forEach(feature -> problems.addAll(feature.assess(cluster)));
+    Features.objects(spec)
+        .forEach(group -> problems.addAll(ObjectHealth.problems(group, spec, facts)));
+    problems.addAll(keys.problems());
     problems.addAll(missingFromFile(spec, facts));
-    if (facts.api().isEmpty()) {
+    if (facts.api().isEmpty()
+        && probes.stream().noneMatch(problem -> problem.code() == ObjectError.ADMIN_ACCESS_LOST)) {
       problems.add(ApiOutage.explain(spec, facts, healths));
     }
     Causes causes = ExplainProblems.explain(spec, facts, outages, problems);

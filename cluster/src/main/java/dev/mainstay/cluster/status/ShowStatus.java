@@ -10,6 +10,7 @@ import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
 import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.objects.AdminAccess;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
@@ -75,7 +76,7 @@ public final class ShowStatus {
     this.features =
         Features.ALL.stream().map(feature -> feature.statusProbe(hosts, clock)).toList();
     this.outages = new FindOutages(hosts, clock);
-    this.observe = new Observe(hosts, clock).including(Features.paths());
+    this.observe = Features.snapshot(new Observe(hosts, clock));
   }
 
   /** The result for one host, which is partial if the inspection failed midway. */
@@ -146,6 +147,9 @@ public final class ShowStatus {
     known.forEach(problem -> probes.removeIf(other -> other.code().equals(problem.code())));
     probes.addAll(known);
     facts.pendingAdoption(file).ifPresent(probes::add);
+    if (AdminAccess.isLost(hosts, spec, facts)) {
+      probes.add(AdminAccess.problem(spec));
+    }
     List<Outage> found = outages.find(spec, facts, patience, probes::add);
     return new Look(
         facts,
@@ -198,7 +202,7 @@ public final class ShowStatus {
         spec.masters().stream()
             .filter(master -> facts.isReady(master) || ApiOutage.mayBeRunning(facts, master))
             .toList();
-    masters.forEach(master -> questions.begin(master, () -> observe.ask(master)));
+    masters.forEach(master -> questions.begin(master, () -> observe.ask(spec, master)));
     Duration limit = ANSWER.plus(patience.multipliedBy(2));
     return Observe.askAny(
         masters, Duration.ZERO, master -> questions.take(master, limit).flatMap(answer -> answer));
@@ -218,7 +222,7 @@ public final class ShowStatus {
 
   private Optional<ClusterApi> askWithPatience(ClusterSpec spec, NodeSpec master)
       throws InterruptedException {
-    questions.begin(master, () -> observe.ask(master));
+    questions.begin(master, () -> observe.ask(spec, master));
     Duration limit = ANSWER.plus(ANSWER_PER_NODE.multipliedBy(spec.nodes().size()));
     return questions.take(master, limit).flatMap(answer -> answer);
   }
@@ -231,7 +235,7 @@ public final class ShowStatus {
       hosts.login(node);
       // In a large cluster, this answer would be old by the time that all hosts have responded.
       if (node.equals(spec.masters().getFirst()) && spec.nodes().size() <= WINDOW) {
-        questions.begin(node, () -> observe.ask(node));
+        questions.begin(node, () -> observe.ask(spec, node));
       }
       Background<HostHealth> proxy = Background.start(() -> health(node));
       Background<HostCertificates> files =

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.status;
 
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.status.ClusterStatus.BackendStatus;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -67,23 +68,26 @@ public final class WatchProxies implements AutoCloseable {
   private void watch(Hosts hosts, NodeSpec node) {
     RemoteCommand query = RemoteCommand.of(Scripts.script("status/backends")).within(DEADLINE);
     try {
-      while (true) {
-        try {
-          List<BackendStatus> backends =
-              HostHealth.parse(hosts.login(node).run(query).stdout()).backends().stream()
-                  .map(one ->
-                      one.name().equals(HostHealth.SELF)
-                          ? new BackendStatus(node.name().value(), one.up())
-                          : one)
-                  .toList();
-          answers.put(node.name(), new Answer(backends, System.nanoTime()));
-        } catch (Failure unreachable) {
-          failed.add(node.name());
-          // Servers ban clients that repeat a rejected login.
-          Thread.sleep(unreachable.isRetryable() ? Duration.ZERO : DEADLINE.multipliedBy(6));
-        }
-        Thread.sleep(PAUSE);
-      }
+      Wait.forever()
+          .every(PAUSE)
+          .untilTrue(() -> {
+            try {
+              List<BackendStatus> backends =
+                  HostHealth.parse(hosts.login(node).run(query).stdout()).backends().stream()
+                      .map(one ->
+                          one.name().equals(HostHealth.SELF)
+                              ? new BackendStatus(node.name().value(), one.up())
+                              : one)
+                      .toList();
+              answers.put(node.name(), new Answer(backends, System.nanoTime()));
+            } catch (Failure unreachable) {
+              failed.add(node.name());
+              // Servers ban clients that repeat a rejected login.
+              Wait.Timer.SYSTEM.sleep(
+                  unreachable.isRetryable() ? Duration.ZERO : DEADLINE.multipliedBy(6));
+            }
+            return false;
+          });
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();
     }

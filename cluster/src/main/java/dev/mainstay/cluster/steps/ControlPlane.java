@@ -8,6 +8,7 @@ import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.FanOut;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -34,8 +35,6 @@ public final class ControlPlane {
 
   /** How long the masters may all be silent for a moment. */
   public static final Duration PATIENCE = Duration.ofMinutes(1);
-
-  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final ClusterSpec spec;
   private final RemoteScripts remote;
@@ -71,24 +70,22 @@ public final class ControlPlane {
    * @throws Failure.Failed if none does for a minute
    */
   public NodeSpec readyMaster() throws InterruptedException {
-    long giveUp = System.nanoTime() + patience.toNanos();
-    while (true) {
-      List<String> tried = new ArrayList<>();
-      Optional<NodeSpec> ready = anyReady(tried);
-      if (ready.isPresent()) {
-        return ready.get();
-      }
-      if (finished.isEmpty() || System.nanoTime() - giveUp >= 0) {
-        throw new Failure.Failed(
-            PlanError.NO_API_SERVER_READY,
-            "the API server is not ready on any provisioned master\n" + String.join("\n", tried),
-            Message.of(
-                "Run %s to check the masters and %s to check the quorum. Bring the masters back,"
-                    + " then run the same command again.",
-                mainstay("status"), mainstay("etcd members")));
-      }
-      Thread.sleep(PAUSE);
-    }
+    return Wait.upTo(patience)
+        .<NodeSpec>until(() -> {
+          List<String> tried = new ArrayList<>();
+          return anyReady(tried)
+              .map(Wait::done)
+              .orElseGet(() ->
+                  finished.isEmpty() ? Wait.hopeless("") : Wait.pending(String.join("\n", tried)));
+        })
+        .orThrow(why ->
+            new Failure.Failed(
+                PlanError.NO_API_SERVER_READY,
+                "the API server is not ready on any provisioned master\n" + why,
+                Message.of(
+                    "Run %s to check the masters and %s to check the quorum. Bring the masters"
+                        + " back, then run the same command again.",
+                    mainstay("status"), mainstay("etcd members"))));
   }
 
   private Optional<NodeSpec> anyReady(List<String> tried) throws InterruptedException {

@@ -70,10 +70,13 @@ public record StepContext(
       case RunnableAction action -> action.run(this, progress);
       case Action.RegisterNode(NodeSpec node) -> common.register(node);
       case Action.SnapshotEtcd(NodeSpec node, String occasion) -> common.snapshot(node, occasion);
-      case Action.Verify() ->
-          new VerifyCluster(spec, facts, remote, controlPlane, observe).await(progress);
+      case Action.Verify() -> verification().await(progress);
       default -> throw new IllegalArgumentException("an apply cannot run " + step.action());
     };
+  }
+
+  public VerifyCluster verification() {
+    return new VerifyCluster(spec, facts, remote, controlPlane, observe);
   }
 
   /** The API of a ready master. {@code doing} describes the step in the message of a failure. */

@@ -16,6 +16,7 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.Step;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
@@ -102,7 +103,18 @@ public final class VerifyCluster {
    *     before
    */
   public boolean await(Progress progress) throws InterruptedException {
-    if (!awaitUnless(remote::endsWaits, progress)) {
+    return await(progress, () -> {});
+  }
+
+  /** Throws a {@link Failure} if it is in vain to wait for the cluster. */
+  @FunctionalInterface
+  public interface Diagnosis {
+    void refuseToWait() throws InterruptedException;
+  }
+
+  /** The same, with a {@code diagnosis} that runs whenever the cluster is found unhealthy. */
+  public boolean await(Progress progress, Diagnosis diagnosis) throws InterruptedException {
+    if (!awaitUnless(remote::endsWaits, progress, diagnosis)) {
       throw new Failure.Failed(
           GeneralError.INTERRUPTED,
           "the run was stopped before the cluster became healthy",
@@ -119,29 +131,37 @@ public final class VerifyCluster {
    */
   public boolean awaitUnless(BooleanSupplier stopped, Progress progress)
       throws InterruptedException {
-    long giveUp = System.nanoTime() + LIMIT.toNanos();
-    List<String> lacks = List.of();
-    do {
-      if (stopped.getAsBoolean()) {
-        return false;
-      }
-      lacks = lacks();
-      if (lacks.isEmpty()) {
-        return true;
-      }
-      progress.at(
-          lacks.getFirst() + (lacks.size() > 1 ? " and " + (lacks.size() - 1) + " more" : ""));
-      Thread.sleep(PAUSE);
-    } while (System.nanoTime() < giveUp);
-    throw new Failure.Failed(
-        PlanError.CLUSTER_VERIFICATION_FAILED,
-        "the cluster is still unhealthy after "
-            + LIMIT.toMinutes()
-            + " minutes:\n"
-            + String.join("\n", lacks),
-        Message.of(
-            "Run %s for details. Fix the listed problems, then run %s.",
-            mainstay("status"), mainstay("apply")));
+    return awaitUnless(stopped, progress, () -> {});
+  }
+
+  private boolean awaitUnless(BooleanSupplier stopped, Progress progress, Diagnosis diagnosis)
+      throws InterruptedException {
+    if (stopped.getAsBoolean()) {
+      return false;
+    }
+    Wait.Result<Boolean> result =
+        Wait.upTo(LIMIT)
+            .every(PAUSE)
+            .stoppedBy(stopped)
+            .until(() -> {
+              List<String> lacks = lacks();
+              if (lacks.isEmpty()) {
+                return Wait.done();
+              }
+              progress.at(
+                  lacks.getFirst()
+                      + (lacks.size() > 1 ? " and " + (lacks.size() - 1) + " more" : ""));
+              diagnosis.refuseToWait();
+              return Wait.pending(String.join("\n", lacks));
+            });
+    return result.state() != Wait.State.STOPPED
+        && result.orThrow(why ->
+            new Failure.Failed(
+                PlanError.CLUSTER_VERIFICATION_FAILED,
+                "the cluster is still unhealthy after " + LIMIT.toMinutes() + " minutes:\n" + why,
+                Message.of(
+                    "Run %s for details. Fix the listed problems, then run %s.",
+                    mainstay("status"), mainstay("apply"))));
   }
 
   /** The proxies are checked last, because that slows down the pods that are still starting. */

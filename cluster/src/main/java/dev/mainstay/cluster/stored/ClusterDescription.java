@@ -148,6 +148,11 @@ public record ClusterDescription(ClusterSpec spec, List<String> networkManifests
             network.hasKubeProxy() ? "enabled" : "none"));
   }
 
+  /** Whether {@code stored} says that any manifests were applied. */
+  public static boolean hasAnyNetwork(String stored) {
+    return tree(stored).path("network").has("manifests");
+  }
+
   /** Whether {@code stored} says that these very manifests were applied. */
   public boolean hasNetworkOf(String stored) {
     return tree(stored).path("network").path("manifests").asString("").equals(networkDigest());

@@ -9,6 +9,9 @@ import static dev.mainstay.cluster.pipeline.Milestone.NODES_UPDATED;
 import static dev.mainstay.cluster.pipeline.Milestone.SECOND_NODE_JOINED;
 import static dev.mainstay.cluster.pipeline.Milestone.SETTINGS_STORED;
 
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.PlanInput;
@@ -20,12 +23,13 @@ import dev.mainstay.cluster.steps.ApplyManifests;
 import dev.mainstay.model.Problem;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Stores the cluster file in the cluster, after the changes that it describes. */
 public final class StoredFeature implements Feature {
   @Override
   public List<Problem> warnings(PlanInput input) {
-    return assess(input.cluster());
+    return newerFormat(input.facts()).toList();
   }
 
   @Override
@@ -90,6 +94,20 @@ public final class StoredFeature implements Feature {
 
   @Override
   public List<Problem> assess(ClusterState cluster) {
-    return StoredFormat.problem(cluster.facts()).map(Problem::asWarning).stream().toList();
+    Stream<Problem> missing =
+        cluster.facts().api().stream()
+            .filter(api -> api.description().isBlank() && cluster.facts().clusterExists())
+            .map(_ ->
+                Problem.warning(
+                    StatusError.CONFIGURATION_DRIFT,
+                    cluster.spec().name().value(),
+                    "the ConfigMap kube-system/mainstay is missing or empty, so the cluster has no"
+                        + " copy of its cluster file",
+                    ClusterHealth.REPAIR));
+    return Stream.concat(newerFormat(cluster.facts()), missing).toList();
+  }
+
+  private static Stream<Problem> newerFormat(ClusterFacts facts) {
+    return StoredFormat.problem(facts).map(Problem::asWarning).stream();
   }
 }

@@ -3,8 +3,8 @@ package dev.mainstay.cluster.verify;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.observe.ClusterApi;
-import dev.mainstay.cluster.outcomes.ApiReader;
 import dev.mainstay.cluster.outcomes.CheckOutcomes;
+import dev.mainstay.cluster.outcomes.ClusterMessages;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
@@ -74,7 +74,7 @@ record ProveJoins(List<NodeSpec> joined) implements RunnableAction {
     try {
       pods.create(nodes, false, "");
     } catch (Failure.Failed rejected) {
-      progress.at("not tested, because " + ApiReader.quote(rejected.what()));
+      progress.at("not tested, because " + ClusterMessages.quote(rejected.what()));
       return List.of();
     }
     List<CheckResult> results = new ArrayList<>();

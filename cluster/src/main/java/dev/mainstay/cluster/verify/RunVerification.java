@@ -2,7 +2,7 @@ package dev.mainstay.cluster.verify;
 
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
-import dev.mainstay.cluster.outcomes.ApiReader;
+import dev.mainstay.cluster.outcomes.ClusterMessages;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -122,13 +122,15 @@ public record RunVerification(
     } catch (Failure.Failed rejected) {
       results.add(
           CheckResult.of(
-              Check.START, "", ApiReader.quote(rejected.what().lines().findFirst().orElse(""))));
+              Check.START,
+              "",
+              ClusterMessages.quote(rejected.what().lines().findFirst().orElse(""))));
       return;
     }
     TestTraffic traffic = new TestTraffic(pods, pods.start(nodes, START, results));
     progress.accept("Sending requests.");
     List<Address> service =
-        pods.api().get(pods.request("services/echo")).stream()
+        pods.api().tryGet(pods.request("services/echo")).stream()
             .flatMap(found -> found.at("/spec/clusterIPs").valueStream())
             .flatMap(ip -> Address.parse(ip.asString("")).stream())
             .toList();
@@ -167,7 +169,7 @@ public record RunVerification(
                               CheckResult.of(
                                   check,
                                   node,
-                                  output.equals("passed") ? "" : ApiReader.quote(output)))
+                                  output.equals("passed") ? "" : ClusterMessages.quote(output)))
                           .orElse(
                               CheckResult.of(check, node, "kubectl could not be run")
                                   .as(State.UNKNOWN)));

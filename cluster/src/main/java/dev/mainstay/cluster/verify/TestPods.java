@@ -1,9 +1,11 @@
 package dev.mainstay.cluster.verify;
 
-import static dev.mainstay.cluster.outcomes.ApiReader.text;
+import static dev.mainstay.cluster.api.Fields.text;
 
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.outcomes.ApiReader;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.api.KubeClient;
+import dev.mainstay.cluster.outcomes.ClusterMessages;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -44,8 +46,8 @@ record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String 
     this(remote, spec, master, "mainstay-verify-" + UUID.randomUUID().toString().substring(0, 8));
   }
 
-  ApiReader api() {
-    return new ApiReader(remote, List.of(master));
+  KubeClient api() {
+    return KubeClient.checking("the API", remote, List.of(master));
   }
 
   static String name(NodeSpec node) {
@@ -128,7 +130,7 @@ record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String 
     await(
         timeout,
         () -> {
-          ApiReader.items(api().get(request("pods").with("labelSelector", "app=" + app)))
+          Fields.items(api().tryGet(request("pods").with("labelSelector", "app=" + app)))
               .forEach(pod -> pods.put(text(pod, "/metadata/name"), pod));
           return !pods.isEmpty() && pods.values().stream().allMatch(isDone);
         });
@@ -151,15 +153,15 @@ record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String 
 
   /** Why the pod or the claim {@code name} is not ready. */
   String whyPending(String name) throws InterruptedException {
-    return ApiReader.items(
+    return Fields.items(
             api()
-                .get(
+                .tryGet(
                     request("events")
                         .with(
                             "fieldSelector",
                             "reason!=DNSConfigForming,involvedObject.name=" + name)))
         .max(Comparator.comparing(event -> text(event, "/type") + text(event, "/lastTimestamp")))
-        .map(event -> ApiReader.quote(text(event, "/message")))
+        .map(event -> ClusterMessages.quote(text(event, "/message")))
         .orElse("the pod is still pending, and has no Events");
   }
 

@@ -1,9 +1,10 @@
 package dev.mainstay.cluster.verify;
 
-import static dev.mainstay.cluster.outcomes.ApiReader.text;
+import static dev.mainstay.cluster.api.Fields.text;
 
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.outcomes.ApiReader;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.outcomes.ClusterMessages;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
@@ -20,10 +21,10 @@ record TestVolume(TestPods pods) {
   /** Requests the volume, or returns the reason why it is not tested. */
   Optional<CheckResult> create(String image) throws InterruptedException {
     Optional<JsonNode> classes =
-        pods.api().get(ApiRequest.get("/apis/storage.k8s.io/v1/storageclasses"));
+        pods.api().tryGet(ApiRequest.get("/apis/storage.k8s.io/v1/storageclasses"));
     // Kubernetes uses the newest of several default classes.
     Optional<JsonNode> standard =
-        ApiReader.items(classes)
+        Fields.items(classes)
             .filter(one ->
                 text(one, "/metadata/annotations/storageclass.kubernetes.io~1is-default-class")
                     .equals("true"))
@@ -32,7 +33,7 @@ record TestVolume(TestPods pods) {
       return Optional.of(
           result("the cluster has no default StorageClass").as(CheckResult.State.SKIPPED));
     }
-    Optional<JsonNode> volumes = pods.api().get(ApiRequest.get("/api/v1/persistentvolumes"));
+    Optional<JsonNode> volumes = pods.api().tryGet(ApiRequest.get("/api/v1/persistentvolumes"));
     if (standard.isEmpty() || volumes.isEmpty()) {
       return Optional.of(
           result("the API did not list the classes and volumes").as(CheckResult.State.UNKNOWN));
@@ -55,7 +56,7 @@ record TestVolume(TestPods pods) {
                     "volumes: [{name: data, persistentVolumeClaim: {claimName: volume}}]",
                     "volumeMounts: [{name: data, mountPath: /data}]"));
       } catch (Failure.Failed rejected) {
-        return Optional.of(result(ApiReader.quote(rejected.what())));
+        return Optional.of(result(ClusterMessages.quote(rejected.what())));
       }
     }
     return harm.map(why -> result(why).as(CheckResult.State.SKIPPED));

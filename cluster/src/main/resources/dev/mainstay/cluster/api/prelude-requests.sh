@@ -1,5 +1,6 @@
 # Sends many requests to this master's API server over one connection. Unlike kubectl, it reports the result of each one.
 # Needs: input
+print_kubeconfig() { echo "$(< /etc/kubernetes/admin.conf)"; }
 # The file $input has one line for each request: its method, path, header and body, separated by tabs. Other lines are ignored.
 # Changes into a new directory with curl's file "config". $1: the timeout of each request in seconds. With $2, the response to request N
 # is stored in the file N.
@@ -8,7 +9,7 @@ configure_curl() {
   work=$(mktemp -d /run/mainstay/requests.XXXXXX)
   trap 'rm -rf "$input" "$work"' EXIT
   cd "$work" || exit
-  sed -n 's/^ *client-\(certificate\|key\)-data: //p' /etc/kubernetes/admin.conf | while read -r data; do base64 -d <<< "$data"; done > client
+  sed -n 's/^ *client-\(certificate\|key\)-data: //p' < <(print_kubeconfig) | while read -r data; do base64 -d <<< "$data"; done > client
   # With curl's own user agent, the API server would indent its JSON.
   awk -F '\t' -v timeout="$1" -v files="${2:-}" 'NF == 4 {
     if (count++) print "next"

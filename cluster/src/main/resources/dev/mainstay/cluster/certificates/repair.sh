@@ -15,6 +15,9 @@ find /etc/kubernetes -maxdepth 1 -name '*.conf' -exec cp -a -t "$aside" {} +
 find /var/lib/mainstay/backup -mindepth 1 -maxdepth 1 -name 'damaged-*' | sort | head -n -5 | xargs -r rm -rf
 restart=
 while read -r mode path data; do
+  # Such a file is only copied if it is lost.
+  [[ $mode != '?'* ]] || [ ! -s "$path" ] || continue
+  mode=${mode#'?'}
   mkdir -p "${path%/*}"
   (umask 077 && base64 -d <<< "$data" > "$path.mainstay-new")
   chmod "$mode" "$path.mainstay-new"

@@ -3,7 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/shutdown/state package-state private-files reboot-required hosts/containerd/drop-ins encryption/keys network/firewall/table
+# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/repair/setup nodes/shutdown/state package-state private-files reboot-required hosts/containerd/drop-ins encryption/keys network/firewall/table
 set +e
 stop_on_failed_reads
 patience=$1
@@ -305,6 +305,7 @@ if [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
   [ -n "$ready" ] || case $(etcd_says /health) in *'ALARM CORRUPT'*) say hazard "etcd-corrupt -" ;; esac
 fi
 if [ -e /etc/mainstay/stage ]; then
+  report_setup
   other_manifests
   running_components
   disk_usage /var/lib/etcd /var/lib/kubelet /var/lib/containerd /var/lib/mainstay /var/log /etc/kubernetes \

@@ -3,7 +3,7 @@
 # addresses for pods, as it has after a restore to a time at which it had another: then its pods are made anew. Ends when the
 # API has what kubelet says of the pods here, not what the backup said.
 # $1: the node's full name. $2: its role. $3: taints-of-file where the cluster file says which taints it has. $4: those taints, with commas.
-# Needs: clients failures files pods step-lock
+# Needs: clients failures files nodes/repair/setup pods step-lock
 one_at_a_time
 [ -s /etc/kubernetes/kubelet.conf ] || { echo "no node"; exit 0; }
 # absent, or the node's ranges of addresses and the first of them, which may be empty; fails where the API does not tell
@@ -12,16 +12,19 @@ look() {
   grep -q NotFound /run/mainstay/register.log || return 1
   range=absent
 }
-# Whether pods here have addresses of another range than $range.
+# Whether pods here have addresses outside $ranges.
 pods_are_elsewhere() {
-  local has
-  case $range in
-    # fd00:10:244:1::/64, of which flannel writes fd00:10:244:1::1/64
-    *:*) has=$(sed -n 's/^FLANNEL_IPV6_SUBNET=\(.*\)1\(\/.*\)/\1\2/p' /run/flannel/subnet.env 2> /dev/null) ;;
-    # 10.244.1.0/24 and 10.244.1.1/24
-    *) has=$(sed -n 's/^FLANNEL_SUBNET=\(.*\)1\(\/.*\)/\10\2/p' /run/flannel/subnet.env 2> /dev/null) ;;
-  esac
-  [ -n "$has" ] && [ -n "$range" ] && [ "$range" != "$has" ]
+  local gateway last
+  [ -n "$range" ] || return 1
+  for gateway in $(pod_gateways); do
+    # The gateway is the first address of its range, as in 10.244.1.1/24 and fd00:10:244:1::1/64.
+    case $gateway in
+      *:*) gateway=${gateway/1\//\/} ;;
+      *) last=${gateway##*.} gateway=${gateway%.*}.$((${last%/*} - 1))/${last#*/} ;;
+    esac
+    [[ " $ranges " = *" $gateway "* ]] || return 0
+  done
+  return 1
 }
 deadline=$((SECONDS + 90))
 # a Node that has just registered gets its range a moment later

@@ -26,13 +26,13 @@ final class KubeClientE2E {
   private static final String TOOLS = "/usr/local/lib/mainstay/tools/libexec/curl";
   private static ApiServer server;
 
-  private final KubeClient api =
-      KubeClient.checking("the test", new RemoteScripts(server), List.of(server.node()));
+  private static KubeClient api;
 
   @BeforeAll
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   static void start(@TempDir Path logs) throws Exception {
     server = new ApiServer(logs);
+    api = KubeClient.checking("the test", new RemoteScripts(server), List.of(server.node()));
     server.shell("kubectl create configmap present --from-literal=key=välue");
   }
 

@@ -73,4 +73,39 @@ final class DamageScriptIT extends ScriptSandbox {
     assertThat(damageAfter("echo started > /etc/mainstay/stage; rm kubelet.key"))
         .isEqualTo(Damage.NONE);
   }
+
+  private KeyState keysAfter(String lines) throws Exception {
+    Result result =
+        sandbox(
+            WORKER
+                + "cd /etc/kubernetes/pki; cp $OLDPWD/kubelet.key sa.key\n"
+                + lines
+                + "\n"
+                + script("certificates/certificates")
+                + " disk");
+    assertThat(result.err()).isEmpty();
+    assertThat(result.out()).doesNotContain("PRIVATE");
+    return HostCertificates.parse(result.out()).keys();
+  }
+
+  @Test
+  void keysThatDifferOnlyInWhitespaceHaveTheSameDigest() throws Exception {
+    Map<String, String> digests =
+        keysAfter(
+                "{ sed 's/$/\\r/' sa.key; echo; } > ca.key; sed 2s/./!/ sa.key >"
+                    + " front-proxy-ca.key; cat sa.key sa.key > sa.pub")
+            .digests();
+    String key = digests.get("/etc/kubernetes/pki/sa.key");
+    assertThat(key).hasSize(64).isEqualTo(digests.get("/etc/kubernetes/pki/ca.key"));
+    assertThat(digests.get("/etc/kubernetes/pki/front-proxy-ca.key")).hasSize(64).isNotEqualTo(key);
+    assertThat(digests).containsEntry("/etc/kubernetes/pki/sa.pub", KeyState.EXEMPT);
+  }
+
+  @Test
+  void anInterruptedRepairStillNeedsItsRestart() throws Exception {
+    assertThat(
+            keysAfter("mkdir -p /var/lib/mainstay; echo etcd > /var/lib/mainstay/stale-keys")
+                .staleComponents())
+        .containsExactly("etcd");
+  }
 }

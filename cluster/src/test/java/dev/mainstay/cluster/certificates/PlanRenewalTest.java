@@ -270,7 +270,8 @@ final class PlanRenewalTest {
   @Test
   void anEndedAuthorityIsNeverReplaced() {
     set("m1", SOON);
-    set("m1", KubeadmCertificate.Authority.ETCD.certificate(), ENDED);
+    List.of("m1", "m2", "m3")
+        .forEach(master -> set(master, KubeadmCertificate.Authority.ETCD.certificate(), ENDED));
     Renewal due = due();
     assertThat(renewal(due, "m1").names())
         .isNotEmpty()

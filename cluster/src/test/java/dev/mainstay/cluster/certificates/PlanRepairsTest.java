@@ -36,7 +36,13 @@ final class PlanRepairsTest {
     }
     HostCertificates changed =
         new HostCertificates(
-            onDisk, Map.of(), true, host.authorityKeys(), Set.of(), new Damage(damaged, spares));
+            onDisk,
+            Map.of(),
+            true,
+            host.authorityKeys(),
+            Set.of(),
+            new Damage(damaged, spares),
+            KeyState.NONE);
     seen.put(new NodeName(node), changed);
     return changed;
   }
@@ -79,7 +85,8 @@ final class PlanRepairsTest {
             new CertificateAction.Repair(
                 Fixture.node(SPEC, "m1"),
                 Map.of(PKI + "etcd/ca.key", m2, PKI + "sa.key", m2),
-                List.of("etcd-peer", "admin.conf", "kubelet.conf")));
+                List.of("etcd-peer", "admin.conf", "kubelet.conf"),
+                Set.of()));
   }
 
   @Test

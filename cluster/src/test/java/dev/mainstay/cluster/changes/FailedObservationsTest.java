@@ -265,7 +265,8 @@ final class FailedObservationsTest {
             Pattern.compile("(?m)^(?:[^#\n]* )?ask (\\S+) ")
                 .matcher(Scripts.script("observe/cluster"))
                 .results()
-                .map(match -> match.group(1)))
+                .map(match -> match.group(1))
+                .filter(name -> !name.equals("\"$path\"")))
         .contains("nodes")
         .isSubsetOf(keys);
     for (String key : keys) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.HostSettings;
 import dev.mainstay.cluster.hosts.RoundTrips;
@@ -83,22 +82,6 @@ final class PlannerRepairTest extends PlannerCase {
             .map(name -> host(name, name.equals("w2") ? ofW2 : Stage.PROVISIONED).facts())
             .toList(),
         Optional.of(api));
-  }
-
-  @Test
-  void aDeletedCoreDnsIsMadeAnew() {
-    ClusterApi api = Fixture.api(SPEC, bundle);
-    ClusterApi without =
-        new ClusterApi(
-            api.nodes(),
-            api.workloads().stream().filter(each -> !each.name().equals("coredns")).toList(),
-            api.members(),
-            api.endpoints(),
-            api.description(),
-            api.dns());
-    Plan<Action> plan = Plans.of(SPEC, facts(without, Stage.PROVISIONED), bundle);
-    assertThat(step(plan, "cluster/settings/kubeadm-config").what())
-        .isEqualTo("recreate the missing add-ons: coredns");
   }
 
   private static RoundTrips far(int millis) {

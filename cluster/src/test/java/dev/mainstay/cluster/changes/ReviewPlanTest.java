@@ -66,7 +66,8 @@ final class ReviewPlanTest extends PlannerCase {
         NodeRuntime.NONE.encryption(),
         Map.of(),
         false,
-        NodeRuntime.NONE.preparation());
+        NodeRuntime.NONE.preparation(),
+        NodeRuntime.NONE.setup());
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.health.MissingNetwork;
 import dev.mainstay.cluster.health.NodeStartup;
 import dev.mainstay.cluster.nodes.lifecycle.NodeLifecycle;
 import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
+import dev.mainstay.cluster.objects.PlanObjects;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.Planning;
@@ -59,7 +60,9 @@ final class PlanDns {
     if (!spec.network().dns().managed()) {
       return;
     }
-    Optional<String> corefile = facts.api().map(api -> api.dns().corefile());
+    // A lost Corefile is restored as kubeadm has it for a new cluster.
+    Optional<String> corefile =
+        facts.api().map(api -> api.dns().corefile()).filter(text -> !text.isBlank());
     boolean could = facts.anyHost(host -> host.givesNameservers(spec));
     if (could && corefile.map(FORWARDING_WAS_STOPPED.asPredicate()::test).orElse(false)) {
       plan.addApiStep(
@@ -90,7 +93,7 @@ final class PlanDns {
     Set<String> settings = configure();
     plan.reach(API_CONFIGURED, settings);
     if (!NodeStartup.blocksPods(spec, facts) && !staysInPlace()) {
-      spreadsDnsAfter(!settings.isEmpty())
+      spreadsDnsAfter(!settings.isEmpty() || plan.draft().has(PlanObjects.stepId(DnsObjects.NAME)))
           .ifPresent(after -> {
             after.addAll(settings);
             plan.reach(

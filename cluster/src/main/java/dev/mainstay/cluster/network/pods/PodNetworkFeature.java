@@ -5,6 +5,7 @@ import static dev.mainstay.cluster.pipeline.Milestone.NETWORK_APPLIED;
 import dev.mainstay.cluster.health.MissingNetwork;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.ObjectGroup;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
@@ -12,6 +13,8 @@ import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.steps.ApplyManifests;
 import dev.mainstay.cluster.stored.ClusterDescription;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Problem;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +27,13 @@ public final class PodNetworkFeature implements Feature {
   @Override
   public List<Problem> warnings(PlanInput input) {
     return MissingNetwork.problem(input.spec(), input.facts()).stream().toList();
+  }
+
+  @Override
+  public List<ObjectGroup> objects(ClusterSpec spec) {
+    return spec.network().plugin() == NetworkSpec.Plugin.FLANNEL
+        ? List.of(new FlannelObjects())
+        : List.of();
   }
 
   @Override

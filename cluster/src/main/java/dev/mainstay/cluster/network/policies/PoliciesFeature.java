@@ -2,10 +2,12 @@ package dev.mainstay.cluster.network.policies;
 
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.ObjectGroup;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;
 import java.util.List;
 
@@ -14,6 +16,11 @@ public final class PoliciesFeature implements Feature {
   @Override
   public List<Problem> warnings(PlanInput input) {
     return PolicyHealth.conflict(input.spec(), input.facts()).stream().toList();
+  }
+
+  @Override
+  public List<ObjectGroup> objects(ClusterSpec spec) {
+    return spec.network().hasPolicyController() ? List.of(new PolicyObjects()) : List.of();
   }
 
   @Override

@@ -3,8 +3,8 @@ package dev.mainstay.cluster.nodes.join;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
@@ -29,23 +29,26 @@ final class JoinTurns {
   void await(NodeSpec previous, StepContext context, Progress progress)
       throws InterruptedException {
     progress.at("waiting for the etcd member of " + previous.name());
-    long end = System.nanoTime() + JoinNode.KUBEADM.toNanos();
-    while (!results.containsKey(previous.name()) && System.nanoTime() < end) {
-      if (context.remote().endsWaits()) {
-        throw new Failure.Failed(
-            GeneralError.INTERRUPTED,
-            "the run was stopped before this master started to join",
-            "Run the same command again to resume.");
-      }
-      if (context
-          .remote()
-          .tryRun(previous, "nodes/join/is-voter", List.of(), StepContext.API_DEADLINE)
-          .isSuccess()) {
-        return;
-      }
-      Thread.sleep(PAUSE);
-    }
-    if (!results.getOrDefault(previous.name(), false)) {
+    Wait.Result<Boolean> isVoter =
+        context
+            .remote()
+            .waitUpTo(JoinNode.KUBEADM)
+            .every(PAUSE)
+            .until(() ->
+                results.containsKey(previous.name())
+                    ? Wait.hopeless("")
+                    : context
+                            .remote()
+                            .tryRun(
+                                previous,
+                                "nodes/join/is-voter",
+                                List.of(),
+                                StepContext.API_DEADLINE)
+                            .isSuccess()
+                        ? Wait.done()
+                        : Wait.pending(
+                            "the etcd member of " + previous.name() + " is not a voter yet"));
+    if (!isVoter.unlessStopped().isDone() && !results.getOrDefault(previous.name(), false)) {
       throw new Failure.Failed(
           PlanError.JOIN_BLOCKED_BY_ETCD,
           "this master cannot join before " + previous.name() + " has joined",

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.nodes.join;
 
 import dev.mainstay.cluster.etcd.members.Quorum;
+import dev.mainstay.cluster.health.NodeRegistration;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -257,22 +258,36 @@ public final class PlanJoins {
         .map(Step::id);
   }
 
-  /** Registers nodes again that somebody deleted, or that a restore of etcd did not know. */
-  public void registerNodes() {
+  /**
+   * Registers the nodes again that somebody deleted, or that a restored backup did not have. If a
+   * kubelet has done that by itself, its Node still needs its role and its pods their new range.
+   */
+  public void registerNodes(Set<String> ready) {
     for (NodeSpec node : spec.nodes()) {
-
-      boolean isForgotten =
-          facts.api().map(api -> api.node(spec.kubernetesName(node)).isEmpty()).orElse(false);
-      if (facts.isProvisioned(node) && isForgotten) {
-        draft.add(
-            REGISTER,
-            node,
-            StepReason.NODE_FORGOTTEN,
-            "restart the kubelet so that it registers the node again; its pods are recreated",
-            Disruption.NODE,
-            prepared.apply(node),
-            new Action.RegisterNode(node));
+      boolean isForgotten = facts.api().isPresent() && facts.kubeNode(spec, node).isEmpty();
+      List<String> defects = NodeRegistration.defects(spec, facts, node);
+      if (!facts.isProvisioned(node) || (!isForgotten && defects.isEmpty())) {
+        continue;
       }
+      boolean keepsPods =
+          !isForgotten && NodeRegistration.otherPodRange(spec, facts, node).isEmpty();
+      Set<String> after = new HashSet<>(prepared.apply(node));
+      after.addAll(ready);
+      draft.add(
+          REGISTER,
+          node,
+          StepReason.NODE_FORGOTTEN,
+          isForgotten
+              ? "restart the kubelet so that it registers the node again; its pods are recreated"
+              : "%s (%s)"
+                  .formatted(
+                      keepsPods
+                          ? "restore the labels and the taint of a master"
+                          : "set the Node up again, and recreate its pods",
+                      String.join("; ", defects)),
+          keepsPods ? Disruption.NONE : Disruption.NODE,
+          after,
+          new Action.RegisterNode(node));
     }
   }
 }

@@ -16,6 +16,7 @@ import static dev.mainstay.cluster.pipeline.Milestone.NEW_HOSTS_PREPARED;
 import static dev.mainstay.cluster.pipeline.Milestone.NODES_REMOVED;
 import static dev.mainstay.cluster.pipeline.Milestone.NODES_RETURNED;
 import static dev.mainstay.cluster.pipeline.Milestone.NODES_UPDATED;
+import static dev.mainstay.cluster.pipeline.Milestone.OBJECTS_RESTORED;
 import static dev.mainstay.cluster.pipeline.Milestone.PEERS_ADMITTED;
 import static dev.mainstay.cluster.pipeline.Milestone.RUNNING_HOSTS_PREPARED;
 import static dev.mainstay.cluster.pipeline.Milestone.SECOND_NODE_JOINED;
@@ -275,7 +276,7 @@ public final class NodeLifecycle {
   }
 
   void joinMastersEarly() {
-    Set<String> last = joins.joinMasters(plan.after(MASTERS_STABLE));
+    Set<String> last = joins.joinMasters(plan.after(MASTERS_STABLE, OBJECTS_RESTORED));
     plan.reach(MASTERS_STABLE, last);
     plan.reach(MASTERS_JOINED, last);
   }
@@ -284,7 +285,8 @@ public final class NodeLifecycle {
    * The steps after which the cluster tolerates the restart of a node, and those of {@code others}.
    */
   public Set<String> beforeRestart(Milestone... others) {
-    Set<String> steps = plan.after(MASTERS_STABLE, CERTIFICATES_RENEWED, NODES_RETURNED);
+    Set<String> steps =
+        plan.after(MASTERS_STABLE, CERTIFICATES_RENEWED, NODES_RETURNED, OBJECTS_RESTORED);
     steps.addAll(plan.after(others));
     return steps;
   }
@@ -316,7 +318,12 @@ public final class NodeLifecycle {
 
   void storeSettings() {
     settings.uploadSettings(
-        plan.after(MASTERS_STABLE, MASTERS_UPGRADED, KUBELETS_CONFIGURED, HOSTS_REBOOTED),
+        plan.after(
+            MASTERS_STABLE,
+            MASTERS_UPGRADED,
+            KUBELETS_CONFIGURED,
+            HOSTS_REBOOTED,
+            OBJECTS_RESTORED),
         upgrade.changesMasters(),
         reconfiguration.quorumIsLost() && !upgrade.changesMasters() && !areAllProvisioned());
   }
@@ -326,16 +333,21 @@ public final class NodeLifecycle {
     plan.reach(
         MASTERS_JOINED,
         joins.joinMasters(
-            plan.after(MASTERS_STABLE, MASTERS_UPGRADED, HOSTS_REBOOTED, SETTINGS_STORED)));
+            plan.after(
+                MASTERS_STABLE,
+                MASTERS_UPGRADED,
+                HOSTS_REBOOTED,
+                SETTINGS_STORED,
+                OBJECTS_RESTORED)));
   }
 
   void joinWorkers() {
-    joins.joinWorkers(plan.after(API_AVAILABLE, SETTINGS_STORED));
+    joins.joinWorkers(plan.after(API_AVAILABLE, SETTINGS_STORED, OBJECTS_RESTORED));
     joins.firstJoin().ifPresent(id -> plan.reach(SECOND_NODE_JOINED, Set.of(id)));
   }
 
   void finishNodes() {
-    joins.registerNodes();
+    joins.registerNodes(plan.after(OBJECTS_RESTORED));
     for (NodeSpec node : spec.nodes()) {
       PlanPermissions.step(spec, facts, node)
           .ifPresent(step ->

@@ -18,6 +18,7 @@ import dev.mainstay.cluster.nodes.join.PlanJoins;
 import dev.mainstay.cluster.nodes.reconfigure.PlanPermissions;
 import dev.mainstay.cluster.nodes.reconfigure.PlanReconfiguration;
 import dev.mainstay.cluster.nodes.remove.PlanRemovals;
+import dev.mainstay.cluster.nodes.settings.KubeadmObjects;
 import dev.mainstay.cluster.nodes.settings.PlanSettings;
 import dev.mainstay.cluster.nodes.upgrade.FindRemovedApis;
 import dev.mainstay.cluster.nodes.upgrade.LockedReleases;
@@ -25,6 +26,7 @@ import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.ObjectGroup;
 import dev.mainstay.cluster.pipeline.Observation;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.pipeline.PlanTask;
@@ -32,6 +34,7 @@ import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Plan;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
@@ -63,6 +66,11 @@ public final class NodesFeature implements Feature {
         .api()
         .ifPresent(api -> warnings.addAll(Peers.of(facts).problems(new Quorum(api.members()))));
     return warnings;
+  }
+
+  @Override
+  public List<ObjectGroup> objects(ClusterSpec spec) {
+    return List.of(new KubeadmObjects());
   }
 
   @Override

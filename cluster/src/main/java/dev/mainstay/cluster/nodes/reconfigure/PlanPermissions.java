@@ -24,6 +24,11 @@ public final class PlanPermissions {
 
   private static final String ETCD_DATA = "/var/lib/etcd";
 
+  private static final List<String> KUBELET_UNITS =
+      List.of(
+          "/etc/systemd/system/kubelet.service",
+          "/etc/systemd/system/kubelet.service.d/10-kubeadm.conf");
+
   private PlanPermissions() {}
 
   /** The step for {@code node}; empty if it is unreachable or already has the permissions. */
@@ -47,7 +52,11 @@ public final class PlanPermissions {
             StepContext.HOST_DEADLINE);
     return facts
         .host(node.name())
-        .filter(host -> !host.isProvisioned() || !differences(spec, node, host).isEmpty())
+        // A unit file that this plan restores gets the default mode.
+        .filter(host ->
+            !host.isProvisioned()
+                || !KUBELET_UNITS.stream().allMatch(host.installed()::hasFile)
+                || !differences(spec, node, host).isEmpty())
         .map(_ ->
             Steps.onNode(
                 PHASE, node, StepReason.HOST_DIFFERS, what, Disruption.NONE, Set.of(), action));

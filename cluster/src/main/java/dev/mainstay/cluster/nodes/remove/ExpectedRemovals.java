@@ -108,8 +108,10 @@ public final class ExpectedRemovals {
                   kube.isPresent(),
                   members));
     }
+    // A Node stays Ready for a while after a reset.
     boolean isWell =
-        kube.map(ClusterApi.KubeNode::ready).orElse(false)
+        !host.wasReset()
+            && kube.map(ClusterApi.KubeNode::ready).orElse(false)
             && (!now.isMaster()
                 || api.members().stream()
                     .anyMatch(member -> members.contains(member.id()) && member.healthy()));

@@ -12,6 +12,7 @@ import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -19,8 +20,10 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** Removes nodes from the cluster, and returns them to service if a removal is canceled. */
 record RemoveNode(
@@ -64,60 +67,62 @@ record RemoveNode(
   public boolean removeMember(RemovalAction.RemoveMember removal, Progress progress)
       throws InterruptedException {
     controlPlane.connectPeers(Set.of(spec.dnsName(removal.node()).value()));
-    long giveUp = System.nanoTime() + GATE.toNanos();
-    while (true) {
-      NodeSpec master = onceOthersAreAMajority(removal.node(), removal.memberIds(), progress);
-      try {
-        remote.run(
-            master,
-            "removing the etcd member of " + removal.node().name(),
-            "nodes/remove/remove-members",
-            List.copyOf(removal.memberIds()),
-            SHORT);
-        return true;
-      } catch (Failure.Locked lost) {
-        throw lost;
-      } catch (Failure passing) {
-        // an election, or an etcd that counts otherwise at this moment
-        if (System.nanoTime() > giveUp) {
-          throw passing;
-        }
-        progress.at(String.valueOf(passing.getMessage()));
-        Thread.sleep(PAUSE);
-      }
-    }
+    AtomicReference<@Nullable Failure> last = new AtomicReference<>();
+    return Wait.upTo(GATE)
+        .every(PAUSE)
+        .reporting(progress::at)
+        .<Boolean>until(() -> {
+          NodeSpec master = onceOthersAreAMajority(removal.node(), removal.memberIds(), progress);
+          try {
+            remote.run(
+                master,
+                "removing the etcd member of " + removal.node().name(),
+                "nodes/remove/remove-members",
+                List.copyOf(removal.memberIds()),
+                SHORT);
+            return Wait.done();
+          } catch (Failure.Locked lost) {
+            throw lost;
+          } catch (Failure passing) {
+            // etcd may be electing a leader, or may briefly see another member as unhealthy.
+            last.set(passing);
+            return Wait.pending(String.valueOf(passing.getMessage()));
+          }
+        })
+        .orThrow(_ -> Objects.requireNonNull(last.get()));
   }
 
-  /** A master that said so, when it said so. */
+  /** The master that has confirmed the majority. */
   private NodeSpec onceOthersAreAMajority(NodeSpec node, Set<String> memberIds, Progress progress)
       throws InterruptedException {
-    long giveUp = System.nanoTime() + GATE.toNanos();
-    while (true) {
-      String refusal;
-      try {
-        NodeSpec master = controlPlane.readyMaster();
-        Optional<ClusterApi> api = observe.ask(master);
-        refusal =
-            api.map(seen -> refusal(memberIds, seen)).orElse("the API server does not respond");
-        if (refusal.isEmpty()) {
-          return master;
-        }
-      } catch (Failure.Locked lost) {
-        throw lost;
-      } catch (Failure passing) {
-        // an election, or an apiserver that has just begun
-        refusal = String.valueOf(passing.getMessage());
-      }
-      if (System.nanoTime() > giveUp) {
-        throw new Failure.Refused(
-            NodeError.REMOVAL_QUORUM_AT_RISK,
-            node.name() + " cannot be removed without risking the etcd quorum: " + refusal,
-            Message.of(
-                "Run %s and repair the problems that it reports, then run the same command again.",
-                mainstay("status")));
-      }
-      progress.at(refusal);
-      Thread.sleep(PAUSE);
+    return Wait.upTo(GATE)
+        .every(PAUSE)
+        .reporting(progress::at)
+        .until(() -> confirmMajority(memberIds))
+        .orThrow(why ->
+            new Failure.Refused(
+                NodeError.REMOVAL_QUORUM_AT_RISK,
+                node.name() + " cannot be removed without risking the etcd quorum: " + why,
+                Message.of(
+                    "Run %s and repair the problems that it reports, then run the same command"
+                        + " again.",
+                    mainstay("status"))));
+  }
+
+  private Wait.Result<NodeSpec> confirmMajority(Set<String> memberIds) throws InterruptedException {
+    try {
+      NodeSpec master = controlPlane.readyMaster();
+      String refusal =
+          observe
+              .ask(master)
+              .map(api -> refusal(memberIds, api))
+              .orElse("the API server does not respond");
+      return refusal.isEmpty() ? Wait.done(master) : Wait.pending(refusal);
+    } catch (Failure.Locked lost) {
+      throw lost;
+    } catch (Failure passing) {
+      // etcd may be electing a leader, or an API server may have just started.
+      return Wait.pending(String.valueOf(passing.getMessage()));
     }
   }
 

@@ -70,9 +70,7 @@ public record PlanSettings(ClusterSpec spec, ClusterFacts facts, PlanDraft draft
     }
     boolean isOlder =
         !upgrades && recorded.filter(it -> !it.kubernetes().equals(spec.kubernetes())).isPresent();
-    List<String> missing =
-        facts.api().map(api -> ClusterHealth.missingAddons(spec, api)).orElse(List.of());
-    if (!isOlder && !apiComesBack && missing.isEmpty() && hasSettingsStored()) {
+    if (!isOlder && !apiComesBack && hasSettingsStored()) {
       return;
     }
     draft.add(
@@ -87,20 +85,18 @@ public record PlanSettings(ClusterSpec spec, ClusterFacts facts, PlanDraft draft
                         spec.network().dns().managed() ? "CoreDNS and " : "",
                         spec.kubernetes(),
                         recorded.map(ClusterSpec::kubernetes).map(String::valueOf).orElse(""))
-                : missing.isEmpty()
-                    ? "store the settings for joining nodes in the ConfigMaps kubeadm-config"
-                        + " and kubelet-config"
-                    : "recreate the missing add-ons: %s".formatted(String.join(" and ", missing)),
+                : "store the settings for joining nodes in the ConfigMaps kubeadm-config and"
+                    + " kubelet-config",
             after,
-            new UploadConfig(UploadConfig.Settings.NODES, isOlder ? addons(missing) : missing)));
+            new UploadConfig(UploadConfig.Settings.NODES, isOlder ? addons() : List.of())));
   }
 
-  /** Those that the cluster has, and {@code missing}. */
-  private List<String> addons(List<String> missing) {
+  /** Those that the cluster has, or that an earlier step restores. */
+  private List<String> addons() {
+    ClusterApi api = facts.api().orElseThrow();
     return ClusterHealth.kubeadmAddons(spec).stream()
         .filter(addon ->
-            missing.contains(addon)
-                || facts.api().filter(api -> api.hasWorkload(addon)).isPresent())
+            api.hasWorkload(addon) || ClusterHealth.missingAddons(spec, api).contains(addon))
         .toList();
   }
 

@@ -6,6 +6,7 @@ for name in etcd-backup renewal defrag metrics repair shutdown; do
   stop_units "mainstay-$name".{timer,service}
   rm -f /etc/systemd/system/{,*.wants/}"mainstay-$name".{timer,service} "/etc/mainstay/$name.sh"
 done
+rm -f /etc/systemd/system/kubelet.service.d/20-mainstay-start.conf /etc/mainstay/stop-hung-apiserver.sh
 # It would block the nodes that the owner adds.
 remove_firewall
 remove_failover

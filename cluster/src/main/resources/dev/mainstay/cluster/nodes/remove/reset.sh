@@ -92,7 +92,7 @@ rm -f /etc/systemd/system/mainstay-mtu.service /etc/systemd/system/containerd.se
   /etc/systemd/system/mainstay-{hosts,repair}.service /etc/systemd/system/mainstay-{etcd-backup,renewal,defrag,metrics}.{service,timer} \
   /etc/systemd/system/mainstay-apiserver-watch.service /etc/systemd/system/mainstay-etcd-watch.service \
   /etc/systemd/system/containerd.service.d/mainstay-proxy.conf /etc/systemd/system/kubelet.service.d/50-mainstay-etcd.conf /etc/cloud/cloud.cfg.d/99-zz-mainstay-hosts.cfg \
-  /etc/systemd/system/kubelet.service.d/10-kubeadm.conf /etc/crictl.yaml \
+  /etc/systemd/system/kubelet.service.d/{10-kubeadm,20-mainstay-start}.conf /etc/crictl.yaml \
   /etc/modules-load.d/mainstay.conf /etc/sysctl.d/90-mainstay.conf /etc/sysctl.d/99-zz-mainstay.conf \
   /etc/systemd/network/00-mainstay.network /etc/systemd/networkd.conf.d/00-mainstay.conf /etc/NetworkManager/conf.d/99-mainstay.conf
 forget_metrics mainstay-etcd-backup

@@ -1,0 +1,76 @@
+package dev.mainstay.cluster.objects;
+
+import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.pipeline.Milestone;
+import dev.mainstay.cluster.pipeline.ObjectGroup;
+import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.pipeline.Planning;
+import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.model.ClusterSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Plans the restoration of API objects, before any node joins, restarts or is upgraded. */
+public final class PlanObjects {
+  private static final String PHASE = "cluster/objects";
+
+  private PlanObjects() {}
+
+  /** The task for the groups that a cluster file implies. */
+  public static PlanTask task(Function<ClusterSpec, List<ObjectGroup>> groups) {
+    return new PlanTask(
+            Section.MASTER_RECONFIGURATION,
+            plan -> groups.apply(plan.spec()).forEach(group -> plan(plan, group)))
+        .phase(PHASE, "restore the cluster's own API objects", Milestone.OBJECTS_RESTORED);
+  }
+
+  private static void plan(Planning plan, ObjectGroup group) {
+    List<Defect> defects = ObjectHealth.defects(group, plan.spec(), plan.facts());
+    if (defects.isEmpty()) {
+      return;
+    }
+    Optional<KubeObject> restarted = restarted(group, defects, plan.facts().api().orElseThrow());
+    plan.draft()
+        .add(
+            PHASE,
+            Steps.onCluster(
+                stepId(group.name()),
+                StepReason.OBJECT_DAMAGED,
+                "restore the objects of %s%s (%s)"
+                    .formatted(
+                        group.name(),
+                        restarted.isPresent() ? ", and restart its pods with a rolling update" : "",
+                        ObjectHealth.describe(defects)),
+                plan.after(
+                    Milestone.MASTERS_CONNECTED,
+                    Milestone.MASTERS_RECONFIGURED,
+                    Milestone.CERTIFICATES_RENEWED),
+                new RestoreObjects(
+                    group, defects.stream().map(Defect::wanted).toList(), restarted)));
+  }
+
+  public static String stepId(String group) {
+    return PHASE + "/" + group;
+  }
+
+  /**
+   * The token of a pod is invalid for a new ServiceAccount of the same name, and a pod that has
+   * crashed would wait for minutes. Other pods recover by themselves.
+   */
+  private static Optional<KubeObject> restarted(
+      ObjectGroup group, List<Defect> defects, ClusterApi api) {
+    boolean hasNewAccount =
+        defects.stream().anyMatch(defect -> defect.wanted().id().kind().equals("ServiceAccount"));
+    return LiveObject.workloadOf(group.declared())
+        .filter(workload ->
+            defects.stream().noneMatch(defect -> defect.wanted().id().equals(workload.id())))
+        .filter(workload ->
+            api.workload(workload.id().name())
+                .filter(live -> hasNewAccount || !live.isReadyWithout(0))
+                .isPresent());
+  }
+}

@@ -1,0 +1,35 @@
+# Compares the keys that all masters share. No key is printed.
+# Prints "digest FILE SHA256" for each key that all masters share, without regard to its whitespace. Prints "digest FILE -" if masters may
+# differ: during a CA rotation, or if the API server accepts several service account keys.
+report_shared_keys() {
+  local file text part sum files=() parts=()
+  for file in /etc/kubernetes/pki/{sa.key,sa.pub,ca.key,etcd/ca.key,front-proxy-ca.key}; do
+    [ -s $file ] || continue
+    IFS= read -r -d '' text < $file || true
+    if [ -e /var/lib/mainstay/ca-rotation ] || [[ $file = *.pub && $text = *-BEGIN*-BEGIN* ]]; then
+      echo "digest $file -"
+    else
+      exec {part}<<< "${text//[[:space:]]/}"
+      files+=("$file") parts+=("/dev/fd/$part")
+    fi
+  done
+  [ ${#files[@]} = 0 ] || while read -r sum _; do
+    echo "digest ${files[0]} $sum"
+    files=("${files[@]:1}")
+  done < <(sha256sum "${parts[@]}")
+}
+# Prints "stale COMPONENT" for each component that cannot see the current keys until it restarts. Either a repair has replaced them, or its
+# container still mounts a directory that was deleted.
+report_stale_components() {
+  local pid name component directory cgroup
+  [ ! -f /var/lib/mainstay/stale-keys ] || while read -r component; do echo "stale $component"; done < /var/lib/mainstay/stale-keys
+  [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] || return 0
+  while read -r pid name; do
+    component=${name/%controller/controller-manager} directory=/etc/kubernetes/pki cgroup=''
+    [ "$name" != etcd ] || directory+=/etcd
+    [ -e "/proc/$pid/root$directory" ] && [ ! "/proc/$pid/root$directory" -ef $directory ] || continue
+    read -r -d '' cgroup < "/proc/$pid/cgroup"
+    [[ $cgroup =~ pod[0-9a-f]{32}([^0-9a-f]|$) ]] && grep -qsx " *- mountPath: $directory" "/etc/kubernetes/manifests/$component.yaml" &&
+      echo "stale $component"
+  done < <(pgrep -lx 'etcd|kube-apiserver|kube-controller')
+}
