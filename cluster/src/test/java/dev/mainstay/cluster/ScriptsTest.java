@@ -12,9 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -186,6 +189,27 @@ final class ScriptsTest {
     for (String name : FakeHosts.Vocabulary.NAMES) {
       assertThat(own(name)).describedAs(name).startsWith("# ");
     }
+  }
+
+  /**
+   * The list may only shrink. Scripts that run unattended, and drills, keep their own transports.
+   */
+  @Test
+  void newCodeUsesTheApiClientInsteadOfKubectl() throws IOException {
+    Pattern kubectl = Pattern.compile("(?m)^[^#\n]*\\bkubectl");
+    List<String> users = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(FOLDER)) {
+      for (Path file : files.filter(one -> one.toString().endsWith(".sh")).toList()) {
+        String name = FOLDER.relativize(file).toString().replace(".sh", "");
+        if (!name.matches("(api|drill|.*/host)/.*")
+            && kubectl.matcher(Files.readString(file)).find()) {
+          users.add(name);
+        }
+      }
+    }
+    assertThat(users)
+        .containsExactlyInAnyOrderElementsOf(
+            Files.readAllLines(Path.of("src/test/resources/scripts-with-kubectl.txt")));
   }
 
   /** Ubuntu has uutils instead of GNU's coreutils since 25.10. */

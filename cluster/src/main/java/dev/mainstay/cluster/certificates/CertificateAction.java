@@ -86,10 +86,10 @@ public sealed interface CertificateAction extends RunnableAction {
   /**
    * Restarts components of a master that cannot see its current keys.
    *
-   * @param gate the other masters that must be healthy first
-   * @param hasQuorum whether etcd can have a quorum afterwards
+   * @param others the other masters that are reachable
+   * @param members the size of etcd
    */
-  record Restart(NodeSpec node, List<String> components, List<NodeSpec> gate, boolean hasQuorum)
+  record Restart(NodeSpec node, List<String> components, List<NodeSpec> others, int members)
       implements CertificateAction {}
 
   /**

@@ -104,6 +104,13 @@ public final class PlanRenewal {
           .toList();
     }
 
+    /** Whether {@link #repairs} does more than restart components. */
+    public boolean replacesFiles() {
+      return repairs().stream()
+          .flatMap(phase -> phase.steps().stream())
+          .anyMatch(step -> !(step.action() instanceof CertificateAction.Restart));
+    }
+
     public Set<String> ids() {
       Set<String> ids = new HashSet<>();
       phases.forEach(phase -> phase.steps().forEach(step -> ids.add(step.id())));
@@ -162,7 +169,12 @@ public final class PlanRenewal {
           Stream.ofNullable(repairOf.get(node.name().value())).collect(Collectors.toSet());
       kubelet(node).ifPresent(step -> kubelets.add(step.alsoAfter(first).alsoAfter(own)));
     }
-    List<Step<Action>> masters = new ArrayList<>();
+    Set<String> restored =
+        Stream.concat(repaired.stream(), kubelets.stream())
+            .filter(step -> step.reason() == StepReason.CERTIFICATE_DAMAGED)
+            .map(Step::id)
+            .collect(Collectors.toSet());
+    List<Step<Action>> masters = new ArrayList<>(repairs.restarts(members(), restored));
     Set<NodeSpec> serving = new HashSet<>(members());
     serving.removeIf(master -> !seen.containsKey(master.name()) || isCutOff(master));
     for (NodeSpec master : cutOffFirst()) {

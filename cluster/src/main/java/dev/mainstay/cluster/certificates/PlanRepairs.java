@@ -11,12 +11,12 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -36,71 +36,45 @@ record PlanRepairs(
   static final String PHASE = "certificates/repair";
   static final String KUBELET_CONF = "/etc/kubernetes/kubelet.conf";
 
-  /**
-   * One step for each node that has a file to replace, then one for each master that must restart.
-   */
+  /** One step for each node that has a file to replace. */
   List<Step<Action>> steps() {
-    List<Step<Action>> steps =
-        new ArrayList<>(spec.nodes().stream().flatMap(node -> step(node).stream()).toList());
-    // A master with a file that cannot be replaced would not start again.
-    List<NodeSpec> stale =
-        spec.masters().stream()
-            .filter(master -> !staleComponents(master).isEmpty())
-            .filter(master ->
-                problems.stream()
-                    .noneMatch(problem -> problem.where().equals(master.name().value())))
-            .toList();
-    List<NodeSpec> intact =
-        spec.masters().stream()
-            .filter(master ->
-                of(master).of(KubeadmCertificate.APISERVER).isPresent()
-                    && staleComponents(master).isEmpty())
-            .collect(Collectors.toCollection(ArrayList::new));
-    int members =
-        intact.size()
-            + (int)
-                spec.masters().stream()
-                    .filter(master ->
-                        !seen.containsKey(master.name()) || !staleComponents(master).isEmpty())
-                    .count();
-    for (NodeSpec master : stale) {
+    return spec.nodes().stream().flatMap(node -> step(node).stream()).toList();
+  }
+
+  /**
+   * One step for each of {@code members} that must restart to see its keys, in sequence. Call it
+   * after {@link #steps}: a master with a file that cannot be replaced would not start again.
+   */
+  List<Step<Action>> restarts(List<NodeSpec> members, Set<String> repaired) {
+    List<Step<Action>> steps = new ArrayList<>();
+    Set<String> after = new HashSet<>(repaired);
+    for (NodeSpec master : members) {
+      Set<String> components = of(master).damage().staleAfterRepair();
+      components.addAll(of(master).keys().staleComponents());
+      if (components.isEmpty()
+          || problems.stream().anyMatch(problem -> problem.where().equals(master.name().value()))) {
+        continue;
+      }
+      components.add("kube-apiserver");
+      List<NodeSpec> others =
+          members.stream()
+              .filter(other -> !other.equals(master) && seen.containsKey(other.name()))
+              .toList();
       steps.add(
-          restart(
+          Steps.onNode(
+              "certificates/restart",
               master,
-              List.copyOf(intact),
-              Quorum.of(members),
-              steps.stream().map(Step::id).collect(Collectors.toSet())));
-      intact.add(master);
+              StepReason.CERTIFICATE_DAMAGED,
+              "restart %s to load the restored keys".formatted(String.join(", ", components)),
+              others.size() >= Quorum.of(members.size())
+                  ? Disruption.NODE
+                  : Disruption.CONTROL_PLANE,
+              after,
+              new CertificateAction.Restart(
+                  master, List.copyOf(components), others, members.size())));
+      after.add(steps.getLast().id());
     }
     return steps;
-  }
-
-  private Set<String> staleComponents(NodeSpec master) {
-    Set<String> components = of(master).damage().staleAfterRepair();
-    components.addAll(of(master).keys().staleComponents());
-    return components;
-  }
-
-  /**
-   * The {@code intact} masters can be healthy only if they have a quorum without the stale ones.
-   */
-  private Step<Action> restart(
-      NodeSpec master, List<NodeSpec> intact, int quorum, Set<String> after) {
-    Set<String> components = staleComponents(master);
-    components.add("kube-apiserver");
-    boolean othersServe = intact.size() >= quorum;
-    return Steps.onNode(
-        "certificates/restart",
-        master,
-        StepReason.CERTIFICATE_DAMAGED,
-        "restart %s to load the restored keys".formatted(String.join(", ", components)),
-        othersServe ? Disruption.NODE : Disruption.CONTROL_PLANE,
-        after,
-        new CertificateAction.Restart(
-            master,
-            List.copyOf(components),
-            othersServe ? intact : List.of(),
-            intact.size() + 1 >= quorum));
   }
 
   /** Whether {@code master} can sign with {@code authority} once its files are repaired. */

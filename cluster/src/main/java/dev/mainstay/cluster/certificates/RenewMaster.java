@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.CertificateAction.RenewCertificates.Afterwards;
 import dev.mainstay.cluster.certificates.CertificateAction.RenewCertificates.Share;
+import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
@@ -43,10 +44,28 @@ record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
     return true;
   }
 
+  /**
+   * A master that still serves restarts only while enough others do. One that does not serve has
+   * nothing to wait for, and the others may need it.
+   */
   boolean restart(CertificateAction.Restart action, Progress progress) throws InterruptedException {
-    awaitOthers(action.node(), action.gate(), progress);
+    int quorum = Quorum.of(action.members());
+    int needed = action.members() <= 2 ? 0 : action.components().contains("etcd") ? quorum : 1;
+    int healthy =
+        remote
+            .waitUpTo(GATE)
+            .every(PAUSE)
+            .reporting(why -> progress.at("waiting for " + why.replace("\n", ", ")))
+            .<Integer>until(() -> {
+              List<String> unhealthy = unhealthy(action.others());
+              int count = action.others().size() - unhealthy.size();
+              return count >= needed || !unhealthy(List.of(action.node())).isEmpty()
+                  ? Wait.done(count)
+                  : Wait.pending(String.join("\n", unhealthy));
+            })
+            .orThrow(why -> refusal(action.node().name() + " was not restarted", why));
     progress.at("restarting the control plane");
-    List<String> arguments = new ArrayList<>(List.of(action.hasQuorum() ? "serve" : "alone"));
+    List<String> arguments = new ArrayList<>(List.of(healthy + 1 >= quorum ? "serve" : "alone"));
     arguments.addAll(action.components());
     remote.run(
         action.node(), "restarting the control plane", "certificates/restart", arguments, RENEWING);
@@ -76,22 +95,23 @@ record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
         .every(PAUSE)
         .reporting(why -> progress.at("waiting for " + why.replace("\n", ", ")))
         .<Boolean>until(() -> {
-          List<String> unhealthy =
-              FanOut.present(
-                  others,
-                  other -> remote.whyUnhealthy(other, "certificates/master-serves", 1, SHORT));
+          List<String> unhealthy = unhealthy(others);
           return unhealthy.isEmpty() ? Wait.done() : Wait.pending(String.join("\n", unhealthy));
         })
-        .orThrow(why ->
-            new Failure.Refused(
-                CertificateError.RENEWAL_QUORUM_AT_RISK,
-                "the certificates of "
-                    + master.name()
-                    + " were not renewed, because other masters are unhealthy and etcd could lose"
-                    + " its quorum\n"
-                    + why,
-                Message.of(
-                    "Run %s and repair these masters, then run the same command again.",
-                    mainstay("status"))));
+        .orThrow(why -> refusal("the certificates of " + master.name() + " were not renewed", why));
+  }
+
+  private List<String> unhealthy(List<NodeSpec> masters) throws InterruptedException {
+    return FanOut.present(
+        masters, master -> remote.whyUnhealthy(master, "certificates/master-serves", 1, SHORT));
+  }
+
+  private static Failure refusal(String what, String why) {
+    return new Failure.Refused(
+        CertificateError.RENEWAL_QUORUM_AT_RISK,
+        what + ", because other masters are unhealthy and etcd could lose its quorum\n" + why,
+        Message.of(
+            "Run %s and repair these masters, then run the same command again.",
+            mainstay("status")));
   }
 }

@@ -42,7 +42,9 @@ public record SharedKeys(
       keys.compare(spec, seen, List.of(SA_KEY, SA_PUBLIC));
     }
     for (Authority authority : Authority.values()) {
-      if (!isExempt(seen, authority.key())) {
+      // The owner of an external CA replaces it on one master at a time.
+      if (!isExempt(seen, authority.key())
+          && seen.values().stream().anyMatch(host -> host.hasKeyOf(authority))) {
         keys.compare(spec, seen, List.of(authority.certificate(), authority.key()));
       }
     }

@@ -250,7 +250,7 @@ public final class Changes {
   public boolean leavesBrokenComponents() {
     return plan.isEmpty()
         && !NodeStartup.blocksPods(spec, facts)
-        && problems.stream().anyMatch(FinalCheck::concerns);
+        && problems.stream().anyMatch(problem -> FinalCheck.concerns(spec, problem));
   }
 
   /** Whether a controller manager or a scheduler is down, which the other masters make up for. */

@@ -81,9 +81,18 @@ final class FinalCheck {
     this.lastLook = clock.instant();
   }
 
+  /** The user's own DNS server and service proxy are not components of the cluster. */
+  private static boolean belongsToUser(ClusterSpec spec, Problem problem) {
+    boolean isDns = problem.code() == OutcomeError.DNS_FAILING;
+    return (isDns && !spec.network().dns().managed())
+        || ((isDns || problem.code() == StatusError.SERVICES_UNREACHABLE)
+            && MissingNetwork.leavesServicesToUser(spec));
+  }
+
   /** Whether {@code problem} means that one of the cluster's own components is broken. */
-  static boolean concerns(Problem problem) {
-    return DAMAGE.contains(problem.code()) || FAILURES.contains(problem.code());
+  static boolean concerns(ClusterSpec spec, Problem problem) {
+    return DAMAGE.contains(problem.code())
+        || (FAILURES.contains(problem.code()) && !belongsToUser(spec, problem));
   }
 
   /**
@@ -119,7 +128,7 @@ final class FinalCheck {
         .filter(problem ->
             problem.isError()
                 ? DAMAGE.contains(problem.code())
-                    || (FAILURES.contains(problem.code()) && !awaitsUser)
+                    || (concerns(status.spec(), problem) && !awaitsUser)
                 : LastingProblems.isLastingOutage(status, problem, now))
         .map(problem -> status.causes().of(problem).orElse(problem))
         .distinct()

@@ -7,6 +7,7 @@ import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
+import dev.mainstay.cluster.objects.ObjectError;
 import dev.mainstay.cluster.outcomes.OutcomeError;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.status.ClusterStatus;
@@ -28,6 +29,7 @@ final class LastingProblems {
           CertificateError.MASTER_KEYS_DIFFER,
           NodeRepairError.NODE_FILE_LOST,
           NodeRepairError.NODE_WAS_RESET,
+          ObjectError.OBJECT_DAMAGED,
           HostError.DISK_FULL,
           HostError.ETCD_DATA_CORRUPT,
           HostError.ETCD_DATA_LOST,

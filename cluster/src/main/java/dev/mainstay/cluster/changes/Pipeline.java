@@ -5,6 +5,7 @@ import dev.mainstay.bundle.BundleUpdates;
 import dev.mainstay.cluster.Features;
 import dev.mainstay.cluster.adoption.AdoptionGuard;
 import dev.mainstay.cluster.adoption.PlanAdoption;
+import dev.mainstay.cluster.autopilot.AutopilotFeature;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.hosts.containerd.RegistryCredentials;
 import dev.mainstay.cluster.hosts.delivery.PlanMissingImages;
@@ -81,10 +82,15 @@ record Pipeline(
       throws InterruptedException {
     PlanRenewal.Renewal renewal = input.get(PlanRenewal.Renewal.class);
     warnings.addAll(renewal.problems());
-    // The check of the certificates depends on these files.
     Phase<Action> files = LostFiles.plan(input.spec(), input.facts());
-    List<Phase<Action>> phases =
-        new ArrayList<>(files.steps().isEmpty() ? renewal.repairs() : List.of(files));
+    List<Phase<Action>> phases = new ArrayList<>();
+    if (!files.steps().isEmpty() && input.spec().get(AutopilotFeature.OWN_CHANGES).isEmpty()) {
+      // The check of the certificates depends on these files. Autopilot works without them.
+      phases.add(files);
+    } else if (input.facts().api().isEmpty() || renewal.replacesFiles()) {
+      // A restart alone may wait for other masters, which only the full plan can repair.
+      phases.addAll(renewal.repairs());
+    }
     if (phases.isEmpty() && AdminAccess.isLost(hosts, input.spec(), input.facts())) {
       warnings.add(AdminAccess.problem(input.spec()).asWarning());
       phases.add(AdminAccess.repair());

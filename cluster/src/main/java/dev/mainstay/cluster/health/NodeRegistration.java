@@ -17,15 +17,23 @@ import java.util.stream.Stream;
 public final class NodeRegistration {
   private static final String ROLE = "node-role.kubernetes.io/control-plane";
 
+  private static final String EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
+
   private NodeRegistration() {}
 
-  /** Only the label shows that the Node is new. Users remove the taint on purpose. */
+  /**
+   * A new Node has neither of kubeadm's two labels. Users remove the taint, or one of them, on
+   * purpose.
+   */
   public static Optional<String> lostRole(ClusterSpec spec, ClusterFacts facts, NodeSpec node) {
     return facts
         .kubeNode(spec, node)
         .filter(_ -> node.isMaster() && isSettled(facts, node))
         .map(seen -> seen.marks().labels())
-        .filter(labels -> labels.containsKey("kubernetes.io/os") && !labels.containsKey(ROLE))
+        .filter(labels ->
+            labels.containsKey("kubernetes.io/os")
+                && !labels.containsKey(ROLE)
+                && !labels.containsKey(EXCLUDED))
         .map(_ -> "the Node has lost the label " + ROLE);
   }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.objects;
 
 import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.pipeline.Milestone;
 import dev.mainstay.cluster.pipeline.ObjectGroup;
@@ -12,7 +13,9 @@ import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.model.ClusterSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Plans the restoration of API objects, before any node joins, restarts or is upgraded. */
 public final class PlanObjects {
@@ -49,8 +52,20 @@ public final class PlanObjects {
                     Milestone.MASTERS_CONNECTED,
                     Milestone.MASTERS_RECONFIGURED,
                     Milestone.CERTIFICATES_RENEWED),
-                new RestoreObjects(
-                    group, defects.stream().map(Defect::wanted).toList(), restarted)));
+                new RestoreObjects(group, affected(plan, group, defects), restarted)));
+  }
+
+  /** The objects in a namespace that is being deleted are lost too, even if they still exist. */
+  private static List<KubeObject> affected(Planning plan, ObjectGroup group, List<Defect> defects) {
+    Set<ObjectId> broken =
+        defects.stream().map(defect -> defect.wanted().id()).collect(Collectors.toSet());
+    return group
+        .required(plan.spec(), plan.facts(), plan.facts().api().orElseThrow().objects())
+        .stream()
+        .filter(object ->
+            broken.contains(object.id())
+                || broken.contains(new ObjectId("", "Namespace", "", object.id().namespace())))
+        .toList();
   }
 
   public static String stepId(String group) {

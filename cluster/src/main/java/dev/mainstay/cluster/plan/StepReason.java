@@ -14,6 +14,8 @@ public enum StepReason implements ClusterReason {
   NODE_MISSING(Autonomy.NEVER),
   /** The node is there, and the cluster has no Node of it. */
   NODE_FORGOTTEN(Autonomy.NEVER),
+  /** The kubelet has created its Node again, without its role or with another pod range. */
+  NODE_REGISTERED_AGAIN(Autonomy.NEVER),
   /** An earlier run began to make this node and did not end. */
   JOIN_UNFINISHED(Autonomy.NEVER),
   /** kubeadm is done with this master, Mainstay is not. */

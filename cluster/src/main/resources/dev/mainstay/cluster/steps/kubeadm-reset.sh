@@ -38,5 +38,5 @@ forget_network_policies || echo "some firewall rules of NetworkPolicies could no
 forget_pod_network
 rm -rf /run/flannel /var/lib/cni
 # what an upgrade or a change of settings that broke off would go on with
-rm -rf /var/lib/mainstay/{retired,upgrade,ca-rotation,renewal,amending,kubelet-before.yaml}
+rm -rf /var/lib/mainstay/{retired,upgrade,ca-rotation,renewal,amending,stale-keys,kubelet-before.yaml}
 rm -f /etc/mainstay/stage

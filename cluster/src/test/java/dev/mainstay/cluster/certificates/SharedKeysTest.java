@@ -3,14 +3,20 @@ package dev.mainstay.cluster.certificates;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.FakeCertificates;
+import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
+import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Output;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -90,7 +96,7 @@ final class SharedKeysTest {
                 m1,
                 List.of("kube-apiserver", "kube-controller-manager"),
                 List.of(m2, Fixture.node(SPEC, "m3")),
-                true));
+                3));
   }
 
   @Test
@@ -156,9 +162,59 @@ final class SharedKeysTest {
         .extracting(Step::id)
         .containsExactly("certificates/restart/m2", "certificates/restart/m3");
     assertThat(steps().getLast().after()).contains("certificates/restart/m2");
+  }
+
+  @Test
+  void aRestartFollowsTheRepairOfTheKubelet() {
+    set(
+        "m2",
+        Map.of(),
+        Set.of("etcd"),
+        new Damage(Map.of(HostCertificates.KUBELET_CLIENT, Damage.Kind.EMPTY), Set.of()));
     assertThat(steps())
-        .extracting(step -> ((CertificateAction.Restart) step.action()).gate().size())
-        .containsExactly(0, 2);
+        .extracting(Step::id)
+        .containsExactly("certificates/kubelet/m2", "certificates/restart/m2");
+    assertThat(steps().getLast().after()).containsExactly("certificates/kubelet/m2");
+  }
+
+  /**
+   * The argument with which m1 restarts its etcd while only the masters in {@code healthy} serve;
+   * empty if it waits.
+   */
+  private static List<String> restartWhile(String healthy) throws InterruptedException {
+    FakeHosts hosts = new FakeHosts();
+    hosts.answer(
+        "certificates/master-serves",
+        ran -> new Output(healthy.contains(ran.node()) ? 0 : 75, "", ""));
+    StopSignal stop = new StopSignal();
+    stop.request();
+    try {
+      new CertificateAction.Restart(
+              SPEC.masters().getFirst(), List.of("etcd"), SPEC.masters().subList(1, 3), 3)
+          .run(SPEC, new RemoteScripts(hosts, stop), _ -> {});
+    } catch (Failure waiting) {
+      assertThat(waiting.code()).isEqualTo(GeneralError.INTERRUPTED);
+    }
+    return hosts.ran.stream()
+        .filter(ran -> ran.script().equals("certificates/restart"))
+        .map(ran -> ran.arguments().getFirst())
+        .toList();
+  }
+
+  @Test
+  void aMasterThatTheQuorumNeedsIsNotRestarted() throws Exception {
+    assertThat(restartWhile("m1 m2 m3")).containsExactly("serve");
+    assertThat(restartWhile("m1 m2")).isEmpty();
+    assertThat(restartWhile("m2")).containsExactly("serve");
+    assertThat(restartWhile("")).containsExactly("alone");
+  }
+
+  @Test
+  void anExternalCaIsNotReplaced() {
+    seen.replaceAll((_, host) -> FakeCertificates.withoutKeys(host));
+    otherCa("m3");
+    assertThat(steps()).isEmpty();
+    assertThat(problems()).isEmpty();
   }
 
   @Test

@@ -172,6 +172,14 @@ final class PlannerDamageTest extends PlannerCase {
         Map.of("kubernetes.io/os", "linux", "node-role.kubernetes.io/control-plane", ""),
         "10.244.2.0/24");
     assertThat(ids(plan())).isEmpty();
+    registerM3(
+        Map.of(
+            "kubernetes.io/os",
+            "linux",
+            "node.kubernetes.io/exclude-from-external-load-balancers",
+            ""),
+        "10.244.2.0/24");
+    assertThat(ids(plan())).isEmpty();
   }
 
   @Test
@@ -189,12 +197,24 @@ final class PlannerDamageTest extends PlannerCase {
 
   @Test
   void aManifestIsRestoredUnlessAnOperationHasMovedIt() {
+    hosts.get("m3").traces.add(HostFacts.Traces.ETCD_DATA);
     report("m3", "lost-file %1$s\ncopy-of %1$s\n".formatted(SCHEDULER));
     report("w1", "lost-file %1$s\ncopy-of %1$s\n".formatted(SCHEDULER));
     assertThat(restoredFiles())
         .containsExactly("restore " + SCHEDULER + ", and restart the kubelet");
     hosts.get("m3").traces.add(HostFacts.Traces.RETIRED);
     assertThat(restoredFiles()).isEmpty();
+  }
+
+  @Test
+  void aMasterThatARecoveryHasLeftBehindIsNotStarted() {
+    report("m3", "lost-file %1$s\ncopy-of %1$s\n".formatted(ETCD));
+    hosts.get("m3").traces.add(HostFacts.Traces.ETCD_DATA);
+    api = Fixture.withMembers(api, api.members().subList(0, 1));
+    assertThat(restoredFiles()).isEmpty();
+    ClusterFacts withoutApi =
+        Fixture.facts(List.of(hosts.get("m2").facts(), hosts.get("m3").facts()), Optional.empty());
+    assertThat(LostFiles.plan(SPEC, withoutApi).steps()).isEmpty();
   }
 
   @Test

@@ -276,7 +276,7 @@ public final class PlanJoins {
       draft.add(
           REGISTER,
           node,
-          StepReason.NODE_FORGOTTEN,
+          isForgotten ? StepReason.NODE_FORGOTTEN : StepReason.NODE_REGISTERED_AGAIN,
           isForgotten
               ? "restart the kubelet so that it registers the node again; its pods are recreated"
               : "%s (%s)"

@@ -5,7 +5,6 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.NodeSetup;
-import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
@@ -31,9 +30,10 @@ import java.util.stream.Stream;
  * function.
  *
  * @param restorable those that the host can restore by itself
- * @param others those without a copy, and the manifest of an etcd member without data
+ * @param others those without a copy, and the manifests of a master that must not start
  */
 public record LostFiles(NodeSpec node, List<String> restorable, List<String> others) {
+  private static final String MANIFESTS = "/etc/kubernetes/manifests/";
   private static final String PHASE = "hosts/restore-files";
 
   static LostFiles of(ClusterSpec spec, ClusterFacts facts, NodeSpec node) {
@@ -41,18 +41,19 @@ public record LostFiles(NodeSpec node, List<String> restorable, List<String> oth
         facts
             .host(node.name())
             .filter(host -> isExpectedToRun(node, host) && !facts.isLeaving(node))
+            // Somebody may have stopped such a master so that it does not serve old data.
+            .filter(_ -> !node.isMaster() || !facts.estranged(spec).contains(node.name()))
             .stream()
             .flatMap(host ->
                 host.runtime().setup().lostFiles().stream()
-                    .filter(
-                        file -> node.isMaster() || !file.startsWith("/etc/kubernetes/manifests/"))
+                    .filter(file -> node.isMaster() || !file.startsWith(MANIFESTS))
                     // The owner of an adopted node may set the flags elsewhere, and its address is
                     // recorded only when it moves.
                     .filter(file ->
                         spec.adopt().isEmpty()
                             || !Set.of(NodeSetup.KUBELET_FLAGS, NodeSetup.ADDRESS).contains(file))
                     .sorted()
-                    .map(file -> Map.entry(isRestorable(host, file), file)))
+                    .map(file -> Map.entry(isRestorable(spec, facts, host, file), file)))
             .collect(
                 Collectors.partitioningBy(
                     Map.Entry::getKey,
@@ -73,11 +74,18 @@ public record LostFiles(NodeSpec node, List<String> restorable, List<String> oth
             || traces.isInDrill());
   }
 
-  private static boolean isRestorable(HostFacts host, String file) {
-    return Set.of(NodeSetup.KUBELET_FLAGS, NodeSetup.ADDRESS, NodeSetup.HOSTS_COPY).contains(file)
-        || (host.runtime().setup().copies().contains(file)
-            && (!file.equals(StaticPod.path("etcd"))
-                || host.traces().paths().contains(HostFacts.Traces.ETCD_DATA)));
+  private static boolean isRestorable(
+      ClusterSpec spec, ClusterFacts facts, HostFacts host, String file) {
+    if (Set.of(NodeSetup.KUBELET_FLAGS, NodeSetup.ADDRESS, NodeSetup.HOSTS_COPY).contains(file)) {
+      return true;
+    }
+    // Without the API, an unreachable master may have continued alone after a recovery.
+    boolean mayStart =
+        host.traces().paths().contains(HostFacts.Traces.ETCD_DATA)
+            && (facts.api().isPresent()
+                || facts.reachable(spec.masters()).size() == spec.masters().size());
+    return host.runtime().setup().copies().contains(file)
+        && (mayStart || !file.startsWith(MANIFESTS));
   }
 
   /** The steps only start components, so those of different nodes run in parallel. */
@@ -130,9 +138,12 @@ public record LostFiles(NodeSpec node, List<String> restorable, List<String> oth
     return problem(
         others,
         Message.of(
-            "Mainstay cannot restore this on the host. Restore it from a backup. Otherwise, run"
-                + " `kubeadm reset` on the host, and then %s to join the node again.",
-            mainstay("apply")));
+            "Mainstay restores this only from its copy on the host, and starts no master without"
+                + " etcd data or while the state of the others is unknown. Make all masters"
+                + " reachable, and finish an interrupted %s. If the problem remains and the other"
+                + " masters are healthy, run `kubeadm reset` on this host, and then %s to join it"
+                + " again.",
+            mainstay("etcd recover"), mainstay("apply")));
   }
 
   private Optional<Problem> problem(List<String> files, Message advice) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponses;
 import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.objects.LiveObject;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ObjectGroup;
@@ -60,7 +61,12 @@ public final class KubeadmObjects implements ObjectGroup {
                     ? new KubernetesVersion(1, 35, 5)
                     : new KubernetesVersion(1, 36, 1))
             >= 0;
+    // The owner of an adopted cluster may have removed permissions on purpose, for example to
+    // approve certificates by hand.
+    boolean needsAll =
+        spec.adopt().isEmpty() || !facts.hostsOf(spec.nodes()).allMatch(HostFacts::isProvisioned);
     return OBJECTS.stream()
+        .filter(object -> needsAll || object.id().name().matches("kube(adm|let)-config"))
         .filter(object -> hasKubeletBinding || !object.id().name().equals(KUBELET_CLIENT))
         .toList();
   }

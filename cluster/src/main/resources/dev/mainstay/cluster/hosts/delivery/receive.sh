@@ -86,6 +86,6 @@ install_archives
 install_binaries "${tools%/*}/"
 if [ "${1:-}" != binaries-wait ]; then
   install_binaries /
-  # During an adoption, containerd restarts later, together with its new configuration.
-  [ -e $unmanaged ] || restart_replaced
+  # During an adoption, or if its configuration is lost, containerd restarts later, together with its new configuration.
+  [ -e $unmanaged ] || [ ! -e /etc/mainstay/containerd.toml ] || restart_replaced
 fi

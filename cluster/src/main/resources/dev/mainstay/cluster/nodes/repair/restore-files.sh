@@ -1,6 +1,8 @@
 # Restores the lost files $3... of this node. Restarts the kubelet if it reads one of them. $1: the name of the Node. $2: its last address.
 # Needs: certificates/damage files health nodes/repair/setup step-lock
 one_at_a_time
+[[ ${*:3} != */var/lib/kubelet/* ]] || ! findmnt --fstab /var/lib/kubelet > /dev/null 2>&1 || mountpoint -q /var/lib/kubelet ||
+  die "/etc/fstab lists /var/lib/kubelet, but it is not mounted. Mount it, and restart the kubelet" 6
 mkdir -p /etc/kubernetes/manifests /var/lib/kubelet /var/lib/mainstay
 for file in "${@:3}"; do
   [ ! -s "$file" ] || continue
