@@ -64,6 +64,7 @@ nav:
           - docs/tasks/monitoring.md
           - docs/tasks/verify.md
           - docs/tasks/find-causes.md
+          - docs/tasks/repair.md
           - docs/tasks/self-repair.md
           - docs/tasks/encrypt-secrets.md
           - docs/tasks/release.md
