@@ -37,9 +37,11 @@ SCRIPT
 chmod +x "$out/openssh"
 
 # Prints "median (worst)" of the seconds, and the largest resident size in MB, of $rounds runs. A run that fails stops the benchmark.
+# With $cold, the hosts forget their scripts before each run.
 time_rounds() {
   rm -f "$out/times"
   for _ in $(seq "$rounds"); do
+    [ -z "${cold:-}" ] || echo >&8
     /usr/bin/time -a -o "$out/times" -f '%e %M' "$@" > "$out/output" || { cat "$out/output" >&2; return 1; }
   done
   sort -n "$out/times" | awk '{s[NR] = $1; if ($2 > m) m = $2} END {printf "%.1f (%.1f) | %d", s[int((NR + 1) / 2)], s[NR], m / 1024}'
@@ -52,16 +54,17 @@ serve 4
 stop
 for host in m1 m2 m3 w1; do ./mainstay playground stop $host --name $name > /dev/null; done
 
-echo '| hosts | status, s | MB | lines | plan, s | MB | OpenSSH, s |'
-echo '|---|---|---|---|---|---|---|'
+echo '| hosts | status, s | MB | lines | cold status, s | plan, s | MB | OpenSSH, s |'
+echo '|---|---|---|---|---|---|---|---|'
 for size in "${sizes[@]}"; do
   serve "$size"
   # the server prepares its answers, and its JVM warms up
   ./mainstay status -f "$file" > /dev/null || true
   status=$(time_rounds ./mainstay status -f "$file")
   lines=$(wc -l < "$out/output")
+  first=$(cold=yes time_rounds ./mainstay status -f "$file")
   plan=$(time_rounds ./mainstay plan -f "$file")
   openssh=$(time_rounds "$out/openssh" "$file" "$state/id_ed25519")
-  echo "| $size | $status | $lines | $plan | ${openssh%% *} |"
+  echo "| $size | $status | $lines | ${first%% |*} | $plan | ${openssh%% *} |"
   stop
 done

@@ -256,7 +256,7 @@ final class ArchitectureTest {
                 "kubeadm",
                 "lock",
                 "plan",
-                "health",
+                "checks.cluster",
                 "steps",
                 "pipeline",
                 "nodes.cloud.state")

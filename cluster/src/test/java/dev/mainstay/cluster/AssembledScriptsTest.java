@@ -78,6 +78,7 @@ final class AssembledScriptsTest {
           "running",
           "runtime",
           "scan",
+          "setup",
           "state",
           "webhooks");
 
@@ -85,9 +86,9 @@ final class AssembledScriptsTest {
       Pattern.compile(
           String.join(
               "|",
-              "(changes|observe|status|stored)/.*",
+              "(changes|observe|checks/hosts|stored)/.*",
               "spares/record",
-              "outcomes/(inspect|probe|evidence)",
+              "checks/pods/(inspect|probe|evidence)",
               "access/admin-conf",
               "diff/read-files",
               "network/dns/could-move",

@@ -8,7 +8,9 @@ import dev.mainstay.e2e.scale.ReplayServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,23 @@ final class ScaleE2E {
   @Test
   void aLargeClusterIsHealthyAndItsOutputIsASummary() throws Exception {
     isSummarized(60);
+  }
+
+  @Test
+  void statusAndPlanSendOneCommandToEachHost() {
+    Cluster cluster = SharedCluster.CLUSTER;
+    // sshd runs this file for every command.
+    Stream.of("m1", "w1")
+        .forEach(host -> cluster.on(host, "echo 'echo command >> /run/commands' > /root/.ssh/rc"));
+    try {
+      cluster.succeeds("status");
+      cluster.succeeds("plan");
+      for (String host : List.of("m1", "w1")) {
+        assertThat(cluster.on(host, "cat /run/commands").lines()).hasSize(2);
+      }
+    } finally {
+      Stream.of("m1", "w1").forEach(host -> cluster.on(host, "rm -f /root/.ssh/rc /run/commands"));
+    }
   }
 
   @Test

@@ -38,18 +38,11 @@ public interface Host {
   Output run(RemoteCommand command) throws InterruptedException;
 
   /**
-   * Runs a command that changes nothing. If it loses its channel, it is repeated once on a new
-   * connection.
+   * Runs a command that changes nothing and prints text. It may share one SSH command with other
+   * queries. If it loses its channel, it is repeated once on a new connection.
    */
   default Output query(RemoteCommand command) throws InterruptedException {
-    try {
-      return run(command);
-    } catch (Failure.Unreachable failure) {
-      if (failure.code() != SshError.SSH_CONNECTION_LOST) {
-        throw failure;
-      }
-      return run(command);
-    }
+    return run(command);
   }
 
   /** As {@link #run(RemoteCommand)}, but what it prints goes to {@code stdout} as it comes. */

@@ -4,7 +4,7 @@ import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.cluster.addons.helm.ChartHealth;
 import dev.mainstay.cluster.addons.helm.FindChartChanges;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
-import dev.mainstay.cluster.health.NodeStartup;
+import dev.mainstay.cluster.checks.cluster.NodeStartup;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Observation;

@@ -1,15 +1,15 @@
 package dev.mainstay.cluster.causes;
 
 import dev.mainstay.cluster.certificates.CertificateError;
+import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.failover.FailoverError;
-import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.logs.Component;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.nodes.shutdown.ShutdownError;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.outcomes.OutcomeError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;

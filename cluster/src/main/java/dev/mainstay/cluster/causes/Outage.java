@@ -2,8 +2,8 @@ package dev.mainstay.cluster.causes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.health.ClusterHealth;
-import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.logs.Component;
 import dev.mainstay.cluster.logs.LogLine;
 import dev.mainstay.cluster.logs.SecretPatterns;

@@ -1,14 +1,14 @@
 package dev.mainstay.cluster.causes;
 
 import dev.mainstay.cluster.certificates.CertificateError;
-import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.network.NetworkError;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.nodes.settings.KubeadmObjects;
 import dev.mainstay.cluster.objects.ObjectError;
 import dev.mainstay.cluster.observe.ObservationError;
-import dev.mainstay.cluster.outcomes.OutcomeError;
 import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;

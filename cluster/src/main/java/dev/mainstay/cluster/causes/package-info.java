@@ -1,4 +1,7 @@
-/** Finds out why components are down, and which problems are only consequences of others. */
+/**
+ * Finds out why components are down, and which problems are only consequences of others. It
+ * explains what the checks have found.
+ */
 @NullMarked
 package dev.mainstay.cluster.causes;
 

@@ -4,9 +4,9 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.certificates.CertificateHealth;
+import dev.mainstay.cluster.checks.cluster.NodeFaults;
 import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.etcd.members.EtcdFacts;
-import dev.mainstay.cluster.health.NodeFaults;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.ProvisionError;

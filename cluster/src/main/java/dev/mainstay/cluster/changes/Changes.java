@@ -4,9 +4,9 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
+import dev.mainstay.cluster.checks.cluster.NodeStartup;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.diff.FindFileDiffs;
-import dev.mainstay.cluster.health.NodeStartup;
 import dev.mainstay.cluster.logins.KeysFeature;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
 import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;

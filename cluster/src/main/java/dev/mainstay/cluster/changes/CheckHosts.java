@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.Features;
-import dev.mainstay.cluster.health.NodeFaults;
+import dev.mainstay.cluster.checks.cluster.NodeFaults;
 import dev.mainstay.cluster.hosts.containerd.RegistryCredentials;
 import dev.mainstay.cluster.hosts.preflight.CheckAddressPool;
 import dev.mainstay.cluster.hosts.preflight.CheckDirectRoutes;

@@ -1,14 +1,14 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.certificates.CertificateError;
-import dev.mainstay.cluster.health.ClusterHealth;
-import dev.mainstay.cluster.health.MissingNetwork;
-import dev.mainstay.cluster.health.NodeStartup;
-import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.MissingNetwork;
+import dev.mainstay.cluster.checks.cluster.NodeStartup;
+import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.network.NetworkError;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.objects.ObjectError;
-import dev.mainstay.cluster.outcomes.OutcomeError;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.engine.Wait;

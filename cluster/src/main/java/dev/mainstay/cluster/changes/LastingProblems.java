@@ -4,11 +4,11 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.causes.Outage;
 import dev.mainstay.cluster.certificates.CertificateError;
-import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.objects.ObjectError;
-import dev.mainstay.cluster.outcomes.OutcomeError;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.steps.VerifyCluster;

@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.Features;
-import dev.mainstay.cluster.health.ClusterHealth;
-import dev.mainstay.cluster.health.MissingNetwork;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.MissingNetwork;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.network.pods.PodNetworkFeature;

@@ -1,35 +1,32 @@
 package dev.mainstay.cluster.status;
 
-import static dev.mainstay.model.SuggestedCommand.mainstay;
-
 import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.causes.ApiOutage;
 import dev.mainstay.cluster.causes.Causes;
 import dev.mainstay.cluster.causes.ExplainProblems;
 import dev.mainstay.cluster.causes.Outage;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.SharedKeys;
-import dev.mainstay.cluster.etcd.EtcdMembers;
+import dev.mainstay.cluster.checks.cluster.ComponentProblems;
+import dev.mainstay.cluster.checks.cluster.EndOfLife;
+import dev.mainstay.cluster.checks.cluster.NodeFaults;
+import dev.mainstay.cluster.checks.hosts.AssessNode;
+import dev.mainstay.cluster.checks.hosts.HostHealth;
+import dev.mainstay.cluster.checks.hosts.ProxyHealth;
 import dev.mainstay.cluster.etcd.members.Peers;
 import dev.mainstay.cluster.etcd.members.Quorum;
-import dev.mainstay.cluster.health.ClusterHealth;
-import dev.mainstay.cluster.health.NodeFaults;
-import dev.mainstay.cluster.health.SplitBrain;
-import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.nodes.remove.ExpectedRemovals;
 import dev.mainstay.cluster.objects.ObjectError;
 import dev.mainstay.cluster.objects.ObjectHealth;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.NodeRemoval;
-import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.status.ClusterStatus.Etcd;
 import dev.mainstay.cluster.status.ClusterStatus.NodeStatus;
 import dev.mainstay.cluster.status.ClusterStatus.State;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -37,8 +34,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Optional;
 
 /** Derives the health of a cluster from the observed facts. A pure function. */
 public final class AssessStatus {
@@ -69,7 +65,23 @@ public final class AssessStatus {
     for (NodeSpec node : spec.nodes()) {
       HostHealth health = healths.getOrDefault(node.name(), HostHealth.NONE);
       HostCertificates its = keys.hosts().getOrDefault(node.name(), HostCertificates.NONE);
-      nodes.add(new AssessNode(cluster, node, health, problems).status(block, files, its, now));
+      AssessNode checks = new AssessNode(cluster, node, health, problems);
+      checks.check(block, files, its, now);
+      Optional<ClusterApi.KubeNode> kube = facts.kubeNode(spec, node);
+      nodes.add(
+          new NodeStatus(
+              node.name().value(),
+              node.role().word(),
+              node.address().value(),
+              facts.host(node.name()).isPresent(),
+              kube.map(ClusterApi.KubeNode::ready).orElse(false),
+              kube.map(ClusterApi.KubeNode::kubelet).orElse(""),
+              checks.isProxyActive(),
+              backends(node, health),
+              checks.hostsBlock(block),
+              // A damaged certificate counts as expired.
+              its.damage().files().isEmpty() ? its.earliestExpiry() : Optional.of(now),
+              health.upkeep().renewal(spec)));
     }
     List<Problem> blind =
         spec.nodes().stream()
@@ -77,14 +89,14 @@ public final class AssessStatus {
             .toList();
     problems.addAll(blind);
     EndOfLife.warning(spec.kubernetes(), now).ifPresent(problems::add);
-    problems.addAll(components(spec, facts));
+    problems.addAll(ComponentProblems.of(spec, facts));
     Peers peers = Peers.of(facts);
-    problems.addAll(etcdProblems(spec, facts, peers));
+    problems.addAll(peers.problems(spec, facts));
     Features.ALL.forEach(feature -> problems.addAll(feature.assess(cluster)));
     Features.objects(spec)
         .forEach(group -> problems.addAll(ObjectHealth.problems(group, spec, facts)));
     problems.addAll(keys.problems());
-    problems.addAll(missingFromFile(spec, facts));
+    problems.addAll(ExpectedRemovals.missingFromFile(spec, facts));
     if (facts.api().isEmpty()
         && probes.stream().noneMatch(problem -> problem.code() == ObjectError.ADMIN_ACCESS_LOST)) {
       problems.add(ApiOutage.explain(spec, facts, healths));
@@ -114,7 +126,7 @@ public final class AssessStatus {
    * @param blind those of the problems that are about what proxies see: no errors, as these nodes
    *     work, and yet the next dead master hurts them
    */
-  static State state(ClusterFacts facts, List<Problem> problems, List<Problem> blind) {
+  public static State state(ClusterFacts facts, List<Problem> problems, List<Problem> blind) {
     return facts.api().isEmpty()
         ? State.DOWN
         : problems.stream().anyMatch(Problem::isError) || !blind.isEmpty()
@@ -122,74 +134,10 @@ public final class AssessStatus {
             : State.HEALTHY;
   }
 
-  private static List<Problem> components(ClusterSpec spec, ClusterFacts facts) {
-    List<Problem> problems = new ArrayList<>();
-    facts
-        .estranged(spec)
-        .forEach(name -> problems.add(SplitBrain.problem(spec, facts, List.of(name))));
-    for (NodeSpec node : spec.nodes()) {
-      facts
-          .doubled(spec, node)
-          .map(what ->
-              Problem.error(
-                  ObservationError.DUPLICATE_NODE_MACHINE,
-                  node.name().value(),
-                  what,
-                  ClusterFacts.DOUBLED_ADVICE))
-          .ifPresent(problems::add);
-    }
-    // The other problems of these nodes are only symptoms, which an apply does not repair.
-    Set<String> explained = problems.stream().map(Problem::where).collect(Collectors.toSet());
-    facts
-        .api()
-        .ifPresent(api ->
-            ClusterHealth.problems(spec, facts, api).stream()
-                .filter(problem -> !explained.contains(problem.where()))
-                .forEach(problem -> problems.add(withCause(problem, api.dns()))));
-    return problems;
-  }
-
-  private static List<Problem> etcdProblems(ClusterSpec spec, ClusterFacts facts, Peers peers) {
-    if (facts.api().isEmpty()) {
-      // Broken connections may be why etcd has no leader.
-      return peers.problems(peers.misses().keySet(), Quorum.of(spec.masters().size()));
-    }
-    ClusterApi api = facts.api().get();
-    List<Problem> problems = new ArrayList<>(api.full() ? List.of(EtcdMembers.FULL) : List.of());
-    problems.addAll(peers.problems(new Quorum(api.members())));
-    return problems;
-  }
-
-  private static List<Problem> missingFromFile(ClusterSpec spec, ClusterFacts facts) {
-    List<Problem> problems = new ArrayList<>();
-    ExpectedRemovals.of(spec, facts, Set.of(), problems).stream()
-        .filter(removal -> removal.cause() == NodeRemoval.Cause.REMOVED)
-        .filter(removal -> removal.hasNode() || !removal.memberIds().isEmpty())
-        .map(removal -> removal.node().name().value())
-        .forEach(name ->
-            problems.add(
-                Problem.warning(
-                    StatusError.NODE_MISSING_FROM_FILE,
-                    name,
-                    "is in the cluster but not in the cluster file",
-                    Message.of(
-                        "To remove the node, run %s.", mainstay("apply --remove " + name)))));
-    return problems;
-  }
-
-  private static Problem withCause(Problem problem, ClusterApi.Dns dns) {
-    if (problem.where().equals("coredns") && !dns.trouble().isBlank()) {
-      return Problem.error(
-          StatusError.COREDNS_CRASHING,
-          problem.where(),
-          problem.what() + ", and CoreDNS exits with: " + dns.trouble().strip(),
-          dns.trouble().contains("Loop")
-              ? "The nodes' nameserver forwards queries back to CoreDNS. On every node, create a"
-                  + " file in resolv.conf format that lists a different nameserver (`nameserver"
-                  + " ADDRESS`). Then set `kubelet: {resolvConf: FILE}` in the cluster file."
-              : "Run `kubectl -n kube-system logs -l k8s-app=kube-dns` for details.");
-    }
-    return problem;
+  static List<ClusterStatus.BackendStatus> backends(NodeSpec node, HostHealth health) {
+    return health.backendsOf(node).stream()
+        .map(one -> new ClusterStatus.BackendStatus(one.name(), one.up()))
+        .toList();
   }
 
   private static Etcd etcd(ClusterSpec spec, ClusterApi api, Peers peers) {

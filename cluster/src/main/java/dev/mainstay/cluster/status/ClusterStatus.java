@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.status;
 
 import dev.mainstay.cluster.causes.Causes;
-import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.pipeline.StatusProbe;
 import dev.mainstay.cluster.upkeep.RenewalRun;
 import dev.mainstay.model.ClusterSpec;

@@ -4,11 +4,14 @@ import dev.mainstay.cluster.Features;
 import dev.mainstay.cluster.autopilot.logbook.LogbookError;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
+import dev.mainstay.cluster.causes.ApiOutage;
 import dev.mainstay.cluster.causes.FindOutages;
 import dev.mainstay.cluster.causes.Outage;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.ObserveCertificates;
-import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.checks.hosts.HostHealth;
+import dev.mainstay.cluster.checks.hosts.MeasureTunnels;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.objects.AdminAccess;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -255,7 +258,8 @@ public final class ShowStatus {
 
   private HostHealth health(NodeSpec node) throws InterruptedException {
     try {
-      Output output = hosts.login(node).query(RemoteCommand.of(Scripts.script("status/health")));
+      Output output =
+          hosts.login(node).query(RemoteCommand.of(Scripts.script("checks/hosts/health")));
       return output.isSuccess() ? HostHealth.parse(output.stdout()) : HostHealth.NONE;
     } catch (Failure lost) {
       return HostHealth.NONE;

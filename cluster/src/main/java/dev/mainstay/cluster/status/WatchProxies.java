@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.status;
 
+import dev.mainstay.cluster.checks.hosts.HostHealth;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.status.ClusterStatus.BackendStatus;
 import dev.mainstay.engine.Wait;
@@ -66,19 +67,16 @@ public final class WatchProxies implements AutoCloseable {
   }
 
   private void watch(Hosts hosts, NodeSpec node) {
-    RemoteCommand query = RemoteCommand.of(Scripts.script("status/backends")).within(DEADLINE);
+    RemoteCommand query =
+        RemoteCommand.of(Scripts.script("checks/hosts/backends")).within(DEADLINE);
     try {
       Wait.forever()
           .every(PAUSE)
           .untilTrue(() -> {
             try {
               List<BackendStatus> backends =
-                  HostHealth.parse(hosts.login(node).run(query).stdout()).backends().stream()
-                      .map(one ->
-                          one.name().equals(HostHealth.SELF)
-                              ? new BackendStatus(node.name().value(), one.up())
-                              : one)
-                      .toList();
+                  AssessStatus.backends(
+                      node, HostHealth.parse(hosts.login(node).run(query).stdout()));
               answers.put(node.name(), new Answer(backends, System.nanoTime()));
             } catch (Failure unreachable) {
               failed.add(node.name());

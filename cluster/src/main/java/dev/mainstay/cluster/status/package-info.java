@@ -1,6 +1,6 @@
 /**
- * Reports the health of a cluster to people and monitoring systems. It does not know how to change
- * a cluster.
+ * Takes the snapshot, runs all checks on it, and presents the result. It has no check of its own,
+ * and cannot change a cluster.
  */
 @NullMarked
 package dev.mainstay.cluster.status;

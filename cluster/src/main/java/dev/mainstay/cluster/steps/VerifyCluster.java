@@ -3,8 +3,8 @@ package dev.mainstay.cluster.steps;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 import static java.util.stream.Collectors.toSet;
 
-import dev.mainstay.cluster.health.ClusterHealth;
-import dev.mainstay.cluster.health.PodRoutes;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.PodRoutes;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;

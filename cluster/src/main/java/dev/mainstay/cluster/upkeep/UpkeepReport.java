@@ -36,7 +36,7 @@ public record UpkeepReport(Optional<RenewalRun> renewal, List<String> conflicts)
     conflicts = List.copyOf(conflicts);
   }
 
-  /** Reads the lines of {@code status/health.sh} that concern it, and ignores the others. */
+  /** Reads the lines of {@code checks/hosts/health.sh} that concern it, and ignores the others. */
   public static UpkeepReport parse(String text) {
     Optional<Duration> renewed = RENEWED.matcher(text).results().findFirst().map(UpkeepReport::age);
     return new UpkeepReport(

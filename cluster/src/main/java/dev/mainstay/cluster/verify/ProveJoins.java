@@ -2,9 +2,9 @@ package dev.mainstay.cluster.verify;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.checks.pods.CheckOutcomes;
+import dev.mainstay.cluster.checks.pods.ClusterMessages;
 import dev.mainstay.cluster.observe.ClusterApi;
-import dev.mainstay.cluster.outcomes.CheckOutcomes;
-import dev.mainstay.cluster.outcomes.ClusterMessages;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;

@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.verify;
 
+import dev.mainstay.cluster.checks.pods.ClusterMessages;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
-import dev.mainstay.cluster.outcomes.ClusterMessages;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;

@@ -5,7 +5,7 @@ import static dev.mainstay.cluster.api.Fields.text;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
-import dev.mainstay.cluster.outcomes.ClusterMessages;
+import dev.mainstay.cluster.checks.pods.ClusterMessages;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.verify;
 
-import dev.mainstay.cluster.outcomes.Probe;
-import dev.mainstay.cluster.outcomes.Restrictions;
+import dev.mainstay.cluster.checks.pods.Probe;
+import dev.mainstay.cluster.checks.pods.Restrictions;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.verify.CheckResult.Check;
 import dev.mainstay.cluster.verify.CheckResult.State;

@@ -4,7 +4,7 @@ import static dev.mainstay.cluster.api.Fields.text;
 
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
-import dev.mainstay.cluster.outcomes.ClusterMessages;
+import dev.mainstay.cluster.checks.pods.ClusterMessages;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;

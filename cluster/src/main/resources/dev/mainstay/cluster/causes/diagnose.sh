@@ -1,7 +1,7 @@
 # Prints "outage COMPONENT|KIND|SINCE|DETAIL|LOG LINE" for each component that is down, and "now SECONDS". Changes nothing. Outage.Kind
 # describes the kinds. $1: master or worker. $2: not-ready if the Node is not Ready. $3: ready if the status found the API server
 # ready, for which it waits longer than this script does. The other arguments are the other masters.
-# Needs: health node status/backends logs/sources causes/evidence
+# Needs: health node checks/hosts/backends logs/sources causes/evidence
 set +e
 echo "now $EPOCHSECONDS"
 outage() { printf 'outage %s|%s|%s|%s|%s\n' "$1" "$2" "$3" "${4:-}" "${5:-}"; }

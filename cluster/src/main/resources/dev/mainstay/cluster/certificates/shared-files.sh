@@ -3,8 +3,8 @@
 # Needs: certificates/damage
 for file; do
   if [ "$file" = control-plane ]; then
-    for file in /etc/kubernetes/pki/{cross-ca.pem,encryption/config.yaml}; do
-      [ ! -s $file ] || echo "?600 $file $(base64 -w0 < $file)"
+    for optional in /etc/kubernetes/pki/{cross-ca.pem,encryption/config.yaml}; do
+      [ ! -s $optional ] || echo "?600 $optional $(base64 -w0 < $optional)"
     done
     continue
   fi

@@ -19,6 +19,13 @@ say_line() {
   say "$1" "$line"
 }
 content() { [ -f "$2" ] && { printf '%s ' "$1"; base64 -w0 "$2"; echo; }; }
+# Sets $value to the rest of the first line of file $2 that starts with the regular expression $1. Use it only for files whose
+# digests are reported too, because it does not notice a read error.
+setting() {
+  local pattern=$'\n'"$1([^"$'\n'"]*)"
+  value=''
+  [ -f "$2" ] && [[ $'\n'$(< "$2") =~ $pattern ]] && value=${BASH_REMATCH[1]}
+}
 # Sets $value to the word after $1 in the kernel's file $2.
 kernel_value() {
   local key
@@ -81,7 +88,7 @@ say architecture "$(uname -m)"
 say_line init /proc/1/comm
 say_line hostname /proc/sys/kernel/hostname
 say_line machine-id /etc/machine-id
-case $(stat -fc %T /sys/fs/cgroup) in cgroup2fs) say cgroup 2 ;; *) say cgroup 1 ;; esac
+if [ -e /sys/fs/cgroup/cgroup.controllers ]; then say cgroup 2; else say cgroup 1; fi
 for program in awk cmp find flock gzip pgrep tar; do
   command -v $program > /dev/null || say lacks $program
 done
@@ -108,11 +115,12 @@ nameservers() {
 }
 resolv_conf=/etc/resolv.conf
 resolved=/run/systemd/resolve/resolv.conf
-if [ -f $resolved ] && [ "$(nameservers $resolv_conf)" = 0 ] && { systemctl is-active -q systemd-resolved || systemctl is-enabled -q systemd-resolved; } 2> /dev/null; then
+count=$(nameservers $resolv_conf)
+if [ -f $resolved ] && [ "$count" = 0 ] && { systemctl is-active -q systemd-resolved || systemctl is-enabled -q systemd-resolved; } 2> /dev/null; then
   resolv_conf=$resolved
+  count=$(nameservers $resolv_conf)
 fi
 say resolv-conf $resolv_conf
-count=$(nameservers $resolv_conf)
 say nameservers "$count"
 awk '$1 == "nameserver" && $2 ~ /^(127\.|::1$)/ {print "loopback-nameserver " $2; exit}' $resolv_conf 2> /dev/null
 find -L /etc/hosts ! -perm -o=r -printf 'hosts-unreadable 1\n' 2> /dev/null
@@ -134,7 +142,7 @@ done
   awk -v point="$(df -P "$there/" | awk 'NR == 2 {print $6}')" '$2 == point {options = $4} END {print (options ~ /^ro(,|$)/ ? "read-only" : options ~ /(^|,)noexec(,|$)/ ? "noexec" : "exec")}' /proc/mounts
 done
 # of a host whose first join broke off only what was there before it counts
-if [ "$(cat /etc/mainstay/stage 2> /dev/null)" != provisioned ]; then
+if [ ! -f /etc/mainstay/stage ] || [ "$(< /etc/mainstay/stage)" != provisioned ]; then
   networks=$(find /etc/cni/net.d -mindepth 1 -maxdepth 1 -regextype posix-extended -regex '.*[.](conf|conflist|json)' ! -name '*mainstay*' 2> /dev/null)
   if [ -e /etc/mainstay/stage ]; then networks=$(grep -sxF "$networks" $cni_before); fi
   [ -z "$networks" ] || { say other-network 1; say hazard "other-network $(sort <<< "$networks" | head -n 1)"; }
@@ -249,12 +257,13 @@ for trace in /etc/kubernetes/kubelet.conf /etc/kubernetes/admin.conf /etc/kubern
     /etc/rancher/k3s /etc/rancher/rke2 /var/lib/k0s /var/snap/microk8s; do
   [ -e "$trace" ] && say trace "$trace"
 done
-ls /var/lib/mainstay/retired/*.yaml > /dev/null 2>&1 && say trace /var/lib/mainstay/retired
+compgen -G '/var/lib/mainstay/retired/*.yaml' > /dev/null && say trace /var/lib/mainstay/retired
 [ -e /var/lib/mainstay/upgrade/version ] && say trace /var/lib/mainstay/upgrade && say upgrades-to "$(cat /var/lib/mainstay/upgrade/version)"
 [ -e /var/lib/mainstay/ca-rotation ] && say trace /var/lib/mainstay/ca-rotation
 [ -e /run/mainstay/drill/fault ] && say trace /run/mainstay/drill
 [ -e /var/lib/mainstay/etcd-restore/hold ] && say trace /var/lib/mainstay/etcd-restore/hold
-grep -qsE ' (stopped|swapped|started)$' /var/lib/mainstay/etcd-restore/state && say trace /var/lib/mainstay/etcd-restore/state
+[ -e /var/lib/mainstay/etcd-restore/state ] && grep -qsE ' (stopped|swapped|started)$' /var/lib/mainstay/etcd-restore/state &&
+  say trace /var/lib/mainstay/etcd-restore/state
 # somebody's who is using it?
 [ -e /etc/mainstay/node.json ] || [ -e $unmanaged ] || running=$(pgrep -lx 'kubelet|kube-apiserver|k3s(-server|-agent)?|rke2|k0s|kubelite' | head -n 1)
 # that of Kubernetes' packages begins anew every ten seconds until kubeadm gives it a cluster
@@ -281,8 +290,9 @@ for component in kube-apiserver kube-controller-manager kube-scheduler etcd; do
   content "manifest $component" /etc/kubernetes/manifests/$component.yaml
 done
 # without the file that pods' nameservers come from kubelet starts none
-reads=$(sed -n 's/^resolvConf: *"\{0,1\}\([^"]*\).*/\1/p' /var/lib/kubelet/config.yaml 2> /dev/null)
-reads=${reads:-$resolv_conf}
+setting 'resolvConf: *"?' /var/lib/kubelet/config.yaml
+value=${value%%\"*}
+reads=${value:-$resolv_conf}
 [ -e "$reads" ] || say nameservers-gone "$reads"
 # The kubelet passes on only the first three nameservers. If unusable ones crowd out others, a new node gets a filtered copy. A node that
 # has a kubelet stays with the kind of file that it has, because a change would restart it.
@@ -300,7 +310,8 @@ fi
 done
 ready=
 if [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
-  say advertises "$(sed -n 's/^ *- --advertise-address=//p' /etc/kubernetes/manifests/kube-apiserver.yaml)"
+  setting ' *- --advertise-address=' /etc/kubernetes/manifests/kube-apiserver.yaml
+  say advertises "$value"
   api_serves && ready=1 && say ready 1
   [ -n "$ready" ] || case $(etcd_says /health) in *'ALARM CORRUPT'*) say hazard "etcd-corrupt -" ;; esac
 fi
@@ -332,7 +343,11 @@ if [ -x $kubelet ]; then
 fi
 
 # what ties the node to names and addresses
-all_addresses 2> /dev/null | awk -v virtual="$(cat /run/mainstay-virtual-ip/address 2> /dev/null)" '$0 != virtual && !/^(127\.|::1$|fe80:)/ {print "local-address " $0}'
+virtual=''
+{ read -r virtual < /run/mainstay-virtual-ip/address; } 2> /dev/null
+for value in $(all_addresses 2> /dev/null); do
+  case $value in "$virtual" | 127.* | ::1 | fe80:*) ;; *) say local-address "$value" ;; esac
+done
 [[ $pods != *,* ]] || second_addresses | sed 's/^/second-address /'
 [ -d /etc/cloud/cloud.cfg.d ] && say cloud-init 1
 content settled /etc/mainstay/address
@@ -348,8 +363,8 @@ if [ -S /run/mainstay-proxy/admin.sock ] && command -v socat > /dev/null; then
     awk '$2 == "masters" && $4 !~ /^last-/ {print "backend " $4 " " $5 ":" $19}'
 fi
 fingerprints
-[ ! -f /etc/mainstay/haproxy.cfg ] || sed -n 's/^# round trip class: \([0-9]*\) ms$/round-trip-class \1/p; 2q' /etc/mainstay/haproxy.cfg
+! setting '# round trip class: ' /etc/mainstay/haproxy.cfg || say round-trip-class "${value% ms}"
 for master in "${masters[@]}"; do say master-asked "$master"; done
-cat <&9
-cat <&6
+while read -r value; do echo "$value"; done <&9
+while read -r value; do echo "$value"; done <&6
 say end ok

@@ -1,10 +1,14 @@
 # Identifies the node's certificates and keys without printing them.
+embedded_credentials() {
+  local line pattern='^ *(certificate-authority|client-certificate|client-key)-data: '
+  while IFS= read -r line || [ -n "$line" ]; do [[ ! $line =~ $pattern ]] || printf '%s\n' "$line"; done
+}
 # Prints "fingerprint SHA256 FILE" for every certificate and key of the node. For a kubeconfig, only the embedded credentials are hashed.
 fingerprints() {
   local file files=() parts=() part sum
   for file in /etc/kubernetes/*.conf; do
     [ -f "$file" ] || continue
-    exec {part}< <(grep -E '^ *(certificate-authority|client-certificate|client-key)-data: ' "$file")
+    exec {part}< <(embedded_credentials < "$file")
     files+=("$file") parts+=("/dev/fd/$part")
   done
   if [ ${#files[@]} != 0 ]; then

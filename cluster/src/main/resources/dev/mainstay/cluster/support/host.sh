@@ -1,5 +1,5 @@
 # Describes this host for a support bundle. It reads only files that are listed here, and never the output of the user's scripts.
-# Needs: support/sections status/backends
+# Needs: support/sections checks/hosts/backends
 set +e
 show_command date -u
 show_command uname -a

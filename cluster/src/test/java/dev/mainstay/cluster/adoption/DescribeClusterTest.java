@@ -3,7 +3,7 @@ package dev.mainstay.cluster.adoption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.model.ClusterSpec;

@@ -55,7 +55,7 @@ final class FailedObservationsTest {
           "GET /apis/policy/v1/poddisruptionbudgets",
           "GET /api/v1/pods",
           "GET /metrics",
-          "outcomes/inspect");
+          "checks/pods/inspect");
 
   /** These only predict whether a join will succeed. */
   private static final Set<String> PREDICTIONS =

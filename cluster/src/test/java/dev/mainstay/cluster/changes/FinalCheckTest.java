@@ -3,9 +3,9 @@ package dev.mainstay.cluster.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.causes.Causes;
+import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.health.StatusError;
-import dev.mainstay.cluster.outcomes.OutcomeError;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.model.ClusterSpec;

@@ -3,8 +3,8 @@ package dev.mainstay.cluster.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.outcomes.OutcomeError;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Problem;

@@ -74,7 +74,7 @@ final class ReviewPlanTest extends PlannerCase {
   void anEmptyPlanWarnsOnlyIfTheClusterDoesNotWork() throws Exception {
     assertThat(review()).isEmpty();
     assertThat(remote.ran).noneMatch(ran -> ran.script().matches("(changes|nodes)/.*"));
-    remote.answer("outcomes/inspect", new Output(0, "read-only /var\nend ok\n", ""));
+    remote.answer("checks/pods/inspect", new Output(0, "read-only /var\nend ok\n", ""));
     assertThat(review().toString()).contains("/var is read-only");
   }
 

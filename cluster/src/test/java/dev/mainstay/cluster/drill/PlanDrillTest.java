@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.checks.hosts.HostHealth;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.hosts.HostFacts;
@@ -11,7 +12,6 @@ import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.UnreachedPeers;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.status.HostHealth;
 import dev.mainstay.cluster.status.ShowStatus.Look;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;

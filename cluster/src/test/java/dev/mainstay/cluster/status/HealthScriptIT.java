@@ -30,7 +30,7 @@ final class HealthScriptIT extends ScriptSandbox {
             rmdir /run/containerd/io.containerd.runtime.v2.task/k8s.io/4d
             %s
             """
-                .formatted(script("status/health")));
+                .formatted(script("checks/hosts/health")));
     assertThat(result.out())
         .isEqualTo("pod web/a 10.244.1.2\npod web/a fd00:10:244:1::2\npod web/c 10.88.0.2\n");
   }

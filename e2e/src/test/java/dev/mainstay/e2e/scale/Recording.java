@@ -1,7 +1,6 @@
 package dev.mainstay.e2e.scale;
 
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.RemoteCommand;
@@ -16,9 +15,6 @@ import java.util.Map;
  * kept in a file, so later runs need no playground.
  */
 final class Recording {
-  /** Every script begins with the same prelude, and its arguments come before that. */
-  private static final String PRELUDE = Scripts.script("status/health").substring(0, 80);
-
   private final Hosts hosts;
   private final Path directory;
   private final Map<String, String> answers = new HashMap<>();
@@ -28,19 +24,16 @@ final class Recording {
     this.directory = directory;
   }
 
-  /** The part of {@code command} that is the same for every host. */
-  static String script(String command) {
-    return command.substring(Math.max(0, command.indexOf(PRELUDE)));
-  }
-
-  synchronized String answer(NodeSpec real, String command)
+  /** {@code arguments} is the shell command that sets them. */
+  synchronized String answer(NodeSpec real, String script, String arguments)
       throws IOException, InterruptedException {
-    String name = real.name() + "-" + HostFile.sha256(script(command));
+    String name = real.name() + "-" + HostFile.sha256(script);
     String answer = answers.get(name);
     if (answer == null) {
       Path file = Files.createDirectories(directory).resolve(name);
       if (!Files.exists(file)) {
-        String withWholeHostsFile = command.replaceFirst("'blocks=[0-9a-f,]*'", "'blocks='");
+        String withWholeHostsFile =
+            arguments.replaceFirst("'blocks=[0-9a-f,]*'", "'blocks='") + script;
         Files.writeString(
             file, hosts.login(real).run(RemoteCommand.of(withWholeHostsFile)).stdout());
       }

@@ -1,20 +1,16 @@
 package dev.mainstay.e2e.scale;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Networks;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.storage.WholeFile;
 import dev.mainstay.ssh.HostKeyPolicy;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.mina.MinaHosts;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,23 +19,21 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.keyprovider.KeyPairProvider;
-import org.apache.sshd.common.util.threads.CloseableExecutorService;
-import org.apache.sshd.common.util.threads.ThreadUtils;
 import org.apache.sshd.core.CoreModuleProperties;
 import org.apache.sshd.server.SshServer;
-import org.apache.sshd.server.command.AbstractCommandSupport;
 
 /**
  * An SSH server that simulates every host of a large cluster, each on its own loopback address. It
- * runs until its standard input is closed.
+ * runs until its standard input is closed. Any input makes the hosts forget their scripts, as a
+ * reboot does.
  */
 public final class ReplayServer {
-  private static final CloseableExecutorService THREADS = ThreadUtils.newCachedThreadPool("replay");
 
   private ReplayServer() {}
 
@@ -65,17 +59,24 @@ public final class ReplayServer {
           new ReplayedCluster(real, large, new Recording(hosts, Path.of(arguments[1])));
       Map<String, NodeSpec> byLogin = new HashMap<>();
       large.nodes().forEach(node -> byLogin.put(node.ssh().address().orElseThrow(), node));
+      Map<NodeName, Map<String, String>> cached = new ConcurrentHashMap<>();
       server.setCommandFactory((channel, line) -> {
         InetSocketAddress at = (InetSocketAddress) channel.getSession().getLocalAddress();
-        return new Replay(
-            line, cluster, Objects.requireNonNull(byLogin.get(at.getAddress().getHostAddress())));
+        NodeSpec node = Objects.requireNonNull(byLogin.get(at.getAddress().getHostAddress()));
+        return new ReplayCommand(
+            line,
+            cluster,
+            node,
+            cached.computeIfAbsent(node.name(), _ -> new ConcurrentHashMap<>()));
       });
       Path pins = ClusterHome.beside(file, large.name()).knownHosts();
       Files.createDirectories(pins.resolveSibling(""));
       String key = PublicKeyEntry.toString(hostKey.getPublic());
       Files.write(pins, large.nodes().stream().map(node -> node.name() + " " + key).toList());
       WholeFile.write(file, text, "rw-r--r--");
-      System.in.transferTo(OutputStream.nullOutputStream());
+      while (System.in.read() >= 0) {
+        cached.clear();
+      }
     }
     System.exit(0);
   }
@@ -121,43 +122,5 @@ public final class ReplayServer {
                   .formatted(name, address, suffix(i)));
     }
     return text.toString();
-  }
-
-  /** Reads one script in the form that Mainstay sends it, and prints the recorded answer. */
-  private static final class Replay extends AbstractCommandSupport {
-    private final ReplayedCluster cluster;
-    private final NodeSpec node;
-
-    Replay(String line, ReplayedCluster cluster, NodeSpec node) {
-      super(line, ThreadUtils.noClose(THREADS));
-      this.cluster = cluster;
-      this.node = node;
-    }
-
-    @Override
-    public void run() {
-      try {
-        // the baseline of bench/scale runs "true"
-        if (!getCommand().equals("true")) {
-          InputStream in = getInputStream();
-          readLine(in);
-          String command = new String(in.readNBytes(Integer.parseInt(readLine(in))), UTF_8);
-          getOutputStream().write(cluster.answer(node, command).getBytes(UTF_8));
-          getOutputStream().flush();
-        }
-        onExit(0);
-      } catch (IOException | InterruptedException | RuntimeException failed) {
-        System.err.println(node.name() + ": " + failed);
-        onExit(1);
-      }
-    }
-
-    private static String readLine(InputStream in) throws IOException {
-      StringBuilder line = new StringBuilder();
-      for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
-        line.append((char) next);
-      }
-      return line.toString();
-    }
   }
 }

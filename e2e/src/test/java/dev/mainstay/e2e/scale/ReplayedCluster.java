@@ -45,8 +45,8 @@ final class ReplayedCluster {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String SERVING_CERTIFICATE =
       "certificate /var/lib/kubelet/pki/kubelet-server-current.pem";
-  private static final String PROBES = Scripts.script("outcomes/probe").strip();
-  private static final String API_REQUESTS = Scripts.script("api/read").strip();
+  private static final String PROBES = Scripts.script("checks/pods/probe");
+  private static final String API_REQUESTS = Scripts.script("api/read");
   private static final Pattern PROBE_ID = Pattern.compile(" (\\d+),[a-z]+,");
   private static final String NOW = "@now@";
   private static final String HOSTS_FILE = "@hosts-file@";
@@ -65,37 +65,35 @@ final class ReplayedCluster {
     this.block = HostsBlock.of(large);
   }
 
-  /** What {@code node} prints for {@code command}, a script with its arguments. */
-  String answer(NodeSpec node, String command) throws IOException, InterruptedException {
+  /**
+   * What {@code node} prints for {@code script}. {@code arguments} is the shell command that sets
+   * them.
+   */
+  String answer(NodeSpec node, String script, String arguments)
+      throws IOException, InterruptedException {
     // These answers depend on the requests, so they cannot be recorded. Every probe passes, and
     // every list is empty.
-    if (command.contains(PROBES)) {
-      return start(node, command)
-          + PROBE_ID
-              .matcher(command)
-              .results()
-              .map(id -> id.group(1) + " passed\n")
-              .collect(Collectors.joining());
+    if (script.equals(PROBES)) {
+      return PROBE_ID
+          .matcher(arguments)
+          .results()
+          .map(id -> id.group(1) + " passed\n")
+          .collect(Collectors.joining());
     }
-    if (command.contains(API_REQUESTS)) {
-      return start(node, command) + "{\"items\":[]}\n--200\n".repeat(20);
+    if (script.equals(API_REQUESTS)) {
+      return "{\"items\":[]}\n--200\n".repeat(20);
     }
-    List<Object> key = List.of(node.name(), Recording.script(command).hashCode());
+    List<Object> key = List.of(node.name(), script.hashCode());
     String answer = answers.get(key);
     if (answer == null) {
-      answer = adapted(node, recording.answer(model(node), command));
+      answer = adapted(node, recording.answer(model(node), script, arguments));
       answers.put(key, answer);
     }
     return answer.contains(NOW)
         ? answer
             .replace(NOW, String.valueOf(System.currentTimeMillis()))
-            .replace(HOSTS_FILE, hostsFile(node, command))
+            .replace(HOSTS_FILE, hostsFile(node, arguments))
         : answer;
-  }
-
-  /** The marker with which the output of every script starts. */
-  private String start(NodeSpec node, String command) throws IOException, InterruptedException {
-    return recording.answer(model(node), command.substring(0, command.indexOf("set --")));
   }
 
   private NodeSpec model(NodeSpec node) {
@@ -109,7 +107,7 @@ final class ReplayedCluster {
     if (recorded.contains("\nentries ")) {
       return recorded.replaceAll("\nentries \\d+", "\nentries " + (large.nodes().size() - 1));
     }
-    return recorded.contains("\nnodes ")
+    return recorded.startsWith("nodes ") || recorded.contains("\nnodes ")
         ? decoded(decoded(recorded, "nodes", this::nodes), "description", this::description)
         : value(recorded, SERVING_CERTIFICATE, der -> withAddress(der, node));
   }
@@ -165,10 +163,10 @@ final class ReplayedCluster {
   }
 
   /** As observe.sh prints it: without the block where the caller has that already. */
-  private String hostsFile(NodeSpec node, String command) {
+  private String hostsFile(NodeSpec node, String arguments) {
     HostsFile recorded = hostsFiles.getOrDefault(model(node).name().value(), new HostsFile(""));
     HostsFile file = recorded.withBlock(block, recorded.generation());
-    if (!command.contains(block.lines().sha256())) {
+    if (!arguments.contains(block.lines().sha256())) {
       return encode(file.text());
     }
     String[] around = file.frame().split("\uffff\n", -1);

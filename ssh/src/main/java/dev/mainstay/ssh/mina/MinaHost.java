@@ -61,6 +61,7 @@ final class MinaHost implements Host {
   private final Semaphore sessions = new Semaphore(SESSIONS, true);
   private final ReentrantLock lock = new ReentrantLock();
   private @Nullable Privilege privilege;
+  private @Nullable QuerySession queries;
 
   MinaHost(NodeSpec node, Connections.Opener opener, Optional<Secret> sudoPassword) {
     this.node = node;
@@ -111,6 +112,37 @@ final class MinaHost implements Host {
       throw notRun(new Output(output.exit(), own.before(), output.stderr()));
     }
     return output;
+  }
+
+  @Override
+  public Output query(RemoteCommand command) throws InterruptedException {
+    // A new login may prompt the user, so it must not count against the deadline.
+    session();
+    try {
+      privilege();
+      Optional<Output> shared = queries().run(command);
+      return shared.isPresent() ? shared.get() : run(command);
+    } catch (Failure.Unreachable failure) {
+      if (failure.code() != SshError.SSH_CONNECTION_LOST) {
+        throw failure;
+      }
+      return run(command);
+    }
+  }
+
+  private synchronized QuerySession queries() {
+    if (queries == null || queries.isOver()) {
+      queries = new QuerySession(this, QuerySession.CACHE);
+    }
+    return queries;
+  }
+
+  static Failure timedOut(Host host, RemoteCommand command) {
+    return new Failure.Failed(
+        SshError.REMOTE_COMMAND_TIMEOUT,
+        host.label(),
+        "the command did not finish within " + command.deadline().toSeconds() + " s",
+        "Check the host. The command may still be running there.");
   }
 
   /** As of an account that may not log in, or that another command is forced upon. */
@@ -222,11 +254,7 @@ final class MinaHost implements Host {
       }
       if (!closed) {
         feeder.interrupt();
-        throw new Failure.Failed(
-            SshError.REMOTE_COMMAND_TIMEOUT,
-            label(),
-            "the command did not finish within " + command.deadline().toSeconds() + " s",
-            "Check the host. The command may still be running there.");
+        throw timedOut(this, command);
       }
       Integer exit = channel.getExitStatus();
       if (exit != null) {

@@ -25,18 +25,24 @@ final class ScriptInput {
 
   /** What {@link #COMMAND_LINE} must read to run {@code command}. */
   static Stdin of(RemoteCommand command) {
-    StringBuilder text = new StringBuilder("unset a; ").append(OwnOutput.BEGIN).append("set --");
-    command.arguments().forEach(argument -> text.append(' ').append(Shell.quote(argument)));
-    text.append("; ").append(command.script());
-    if (text.indexOf("\0") >= 0) {
-      throw new IllegalArgumentException("bash cannot take a NUL character in an argument");
-    }
-    byte[] script = text.toString().getBytes(StandardCharsets.UTF_8);
+    byte[] script =
+        ("unset a; " + OwnOutput.BEGIN + arguments(command) + command.script())
+            .getBytes(StandardCharsets.UTF_8);
     return out -> {
       out.write(("exit\n" + script.length + "\n").getBytes(StandardCharsets.UTF_8));
       out.write(script);
       out.flush();
       command.stdin().writeTo(out);
     };
+  }
+
+  /** The shell command that sets the arguments of {@code command}. */
+  static String arguments(RemoteCommand command) {
+    StringBuilder text = new StringBuilder("set --");
+    command.arguments().forEach(argument -> text.append(' ').append(Shell.quote(argument)));
+    if (text.indexOf("\0") >= 0) {
+      throw new IllegalArgumentException("bash cannot take a NUL character in an argument");
+    }
+    return text.append("; ").toString();
   }
 }

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.addons.builtin;
 
-import dev.mainstay.cluster.health.NodeStartup;
+import dev.mainstay.cluster.checks.cluster.NodeStartup;
 import dev.mainstay.cluster.hosts.ListeningPorts;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.autopilot.logbook;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;

@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.autopilot.AutopilotError;
 import dev.mainstay.cluster.autopilot.AutopilotReason;
+import dev.mainstay.cluster.checks.pods.RepairReason;
 import dev.mainstay.cluster.etcd.bucket.ConnectBucket;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.files.ConfigureHost;
@@ -13,7 +14,6 @@ import dev.mainstay.cluster.nodes.remove.RemovalAction;
 import dev.mainstay.cluster.nodes.settings.PlanSettings;
 import dev.mainstay.cluster.nodes.settings.UploadConfig;
 import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
-import dev.mainstay.cluster.outcomes.RepairReason;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.Autonomy;

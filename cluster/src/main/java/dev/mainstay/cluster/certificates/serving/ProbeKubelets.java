@@ -2,7 +2,7 @@ package dev.mainstay.cluster.certificates.serving;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;

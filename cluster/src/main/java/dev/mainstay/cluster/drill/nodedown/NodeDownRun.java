@@ -262,7 +262,7 @@ final class NodeDownRun {
   /** The fault does not block SSH, so a machine that is still running responds. */
   private boolean isOff() {
     return new Queries(remote)
-        .run(plan.target(), "status/backends", List.of(), Duration.ofSeconds(10))
+        .run(plan.target(), "checks/hosts/backends", List.of(), Duration.ofSeconds(10))
         .isEmpty();
   }
 

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.hosts.preflight;
 
-import dev.mainstay.cluster.health.NodeFaults;
+import dev.mainstay.cluster.checks.cluster.NodeFaults;
 import dev.mainstay.cluster.hosts.PathLimit;
 import dev.mainstay.cluster.hosts.ProvisionError;
 import dev.mainstay.cluster.observe.ClusterFacts;

@@ -4,8 +4,8 @@ import static dev.mainstay.cluster.pipeline.Milestone.HOSTS_PREPARED;
 import static dev.mainstay.cluster.pipeline.Milestone.NEW_HOSTS_PREPARED;
 import static dev.mainstay.cluster.pipeline.Milestone.RUNNING_HOSTS_PREPARED;
 
-import dev.mainstay.cluster.health.ClusterHealth;
-import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.nodes.lifecycle.NodeLifecycle;
 import dev.mainstay.cluster.nodes.lifecycle.PlanHosts;

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.network.firewall;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.hosts.HostsBlock;

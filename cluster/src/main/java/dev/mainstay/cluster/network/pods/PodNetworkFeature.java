@@ -2,7 +2,7 @@ package dev.mainstay.cluster.network.pods;
 
 import static dev.mainstay.cluster.pipeline.Milestone.NETWORK_APPLIED;
 
-import dev.mainstay.cluster.health.MissingNetwork;
+import dev.mainstay.cluster.checks.cluster.MissingNetwork;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.ObjectGroup;

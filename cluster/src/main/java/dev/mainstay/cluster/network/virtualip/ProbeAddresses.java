@@ -4,7 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.access.ClientTls;
 import dev.mainstay.cluster.access.ExportKubeconfig;
-import dev.mainstay.cluster.health.StatusError;
+import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.StatusProbe.Endpoint;

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.nodes.join;
 
+import dev.mainstay.cluster.checks.cluster.NodeRegistration;
 import dev.mainstay.cluster.etcd.members.Quorum;
-import dev.mainstay.cluster.health.NodeRegistration;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterFacts;

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.nodes.reconfigure;
 
-import dev.mainstay.cluster.health.NodeStartup;
+import dev.mainstay.cluster.checks.cluster.NodeStartup;
 import dev.mainstay.cluster.hosts.Bindings;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.StaticPodState;

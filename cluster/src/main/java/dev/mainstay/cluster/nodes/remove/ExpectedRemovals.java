@@ -2,6 +2,7 @@ package dev.mainstay.cluster.nodes.remove;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.Stage;
@@ -238,5 +239,23 @@ public final class ExpectedRemovals {
     return spec.nodes().stream()
         .filter(other -> other.address().equals(leaving.address()))
         .findFirst();
+  }
+
+  /** A warning for each node that is in the cluster but not in the cluster file. */
+  public static List<Problem> missingFromFile(ClusterSpec spec, ClusterFacts facts) {
+    List<Problem> problems = new ArrayList<>();
+    of(spec, facts, Set.of(), problems).stream()
+        .filter(removal -> removal.cause() == NodeRemoval.Cause.REMOVED)
+        .filter(removal -> removal.hasNode() || !removal.memberIds().isEmpty())
+        .map(removal -> removal.node().name().value())
+        .forEach(name ->
+            problems.add(
+                Problem.warning(
+                    StatusError.NODE_MISSING_FROM_FILE,
+                    name,
+                    "is in the cluster but not in the cluster file",
+                    Message.of(
+                        "To remove the node, run %s.", mainstay("apply --remove " + name)))));
+    return problems;
   }
 }

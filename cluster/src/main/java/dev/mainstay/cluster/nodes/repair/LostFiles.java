@@ -2,7 +2,7 @@ package dev.mainstay.cluster.nodes.repair;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.NodeSetup;
 import dev.mainstay.cluster.observe.ClusterFacts;

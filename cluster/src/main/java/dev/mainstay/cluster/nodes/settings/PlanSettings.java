@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.nodes.settings;
 
-import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.observe.ClusterFacts;

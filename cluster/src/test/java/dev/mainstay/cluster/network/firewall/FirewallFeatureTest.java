@@ -3,10 +3,10 @@ package dev.mainstay.cluster.network.firewall;
 import static dev.mainstay.cluster.fixture.Plans.waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterFacts;

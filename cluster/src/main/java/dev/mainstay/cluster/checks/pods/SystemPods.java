@@ -1,0 +1,121 @@
+package dev.mainstay.cluster.checks.pods;
+
+import static dev.mainstay.cluster.api.Fields.text;
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.api.KubeClient;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Finds out why a pod of CoreDNS, kube-proxy or the pod network fails on a node that is in service.
+ */
+record SystemPods(KubeClient api, Queries queries, ClusterState cluster, ApiClock clock) {
+  private record Workload(String name, String namespace, String label) {}
+
+  private static final List<Workload> WORKLOADS =
+      List.of(
+          new Workload("coredns", "kube-system", "kube-dns"),
+              new Workload("kube-proxy", "kube-system", "kube-proxy"),
+          new Workload("kube-flannel-ds", "kube-flannel", "flannel"),
+              new Workload("cilium", "kube-system", "cilium"));
+
+  /** One problem at most for each workload. A healthy cluster needs no query. */
+  List<Problem> problems(List<NodeInspection> nodes) throws InterruptedException {
+    Set<String> unhealthy =
+        ClusterHealth.problems(cluster.spec(), cluster.facts(), cluster.facts().api().orElseThrow())
+            .stream()
+            .map(Problem::where)
+            .collect(Collectors.toSet());
+    Map<String, NodeSpec> byName =
+        nodes.stream().collect(Collectors.toMap(node -> node.kube().name(), NodeInspection::node));
+    List<Problem> problems = new ArrayList<>();
+    for (Workload workload : WORKLOADS) {
+      if (unhealthy.contains(workload.name())) {
+        Fields.items(
+                api.tryGet(
+                    ApiRequest.get("/api/v1/namespaces/" + workload.namespace() + "/pods")
+                        .with("labelSelector", "k8s-app=" + workload.label())))
+            .flatMap(pod ->
+                Optional.ofNullable(byName.get(text(pod, "/spec/nodeName")))
+                    .flatMap(node -> problem(workload, node, pod))
+                    .or(() -> unschedulable(workload, pod))
+                    .stream())
+            .findFirst()
+            .ifPresent(problems::add);
+      }
+    }
+    return problems;
+  }
+
+  private Optional<Problem> problem(Workload workload, NodeSpec node, JsonNode pod) {
+    JsonNode container = pod.at("/status/containerStatuses/0");
+    String reason =
+        text(container, "/state/waiting/reason") + text(container, "/state/terminated/reason");
+    boolean isUnready =
+        !container.path("ready").asBoolean(false)
+            && clock.isOlder(text(container, "/state/running/startedAt"), Duration.ofSeconds(15));
+    if ((!isUnready && !reason.matches(".*(BackOff|Err|Invalid|OOM).*"))
+        || !text(pod, "/metadata/deletionTimestamp").isEmpty()) {
+      return Optional.empty();
+    }
+    boolean hasLog = isUnready || reason.matches("CrashLoopBackOff|Error");
+    String detail =
+        !isUnready && container.findValuesAsString("reason").contains("OOMKilled")
+            ? "it ran out of memory"
+            : hasLog
+                ? queries
+                    .run(
+                        node,
+                        "checks/pods/pod-log",
+                        List.of(text(pod, "/metadata/uid")),
+                        Duration.ofSeconds(10))
+                    .orElse("its log is unavailable")
+                : text(container, "/state/waiting/message");
+    return Optional.of(
+        Problem.error(
+            OutcomeError.SYSTEM_POD_FAILING,
+            workload.name(),
+            // The server hides what follows ", and logs" from users who may not read logs.
+            "its pod on %s %s: %s"
+                .formatted(
+                    node.name(),
+                    hasLog ? "is not ready, and logs" : "fails",
+                    ClusterMessages.quote(detail)),
+            Message.of(
+                "Undo any recent edit of the workload, its ConfigMap or its ClusterRole. If an"
+                    + " image is missing, run %s. Then restart the pod with `kubectl -n %s delete"
+                    + " pod %s`.",
+                mainstay("apply"), workload.namespace(), text(pod, "/metadata/name"))));
+  }
+
+  /** A node that is not Ready would be the more likely cause. */
+  private Optional<Problem> unschedulable(Workload workload, JsonNode pod) {
+    return Optional.of(Fields.condition(pod, "PodScheduled"))
+        .filter(condition -> text(condition, "/reason").equals("Unschedulable"))
+        .filter(_ ->
+            cluster.facts().api().orElseThrow().nodes().stream()
+                .allMatch(node -> node.ready() && !node.isDeclaredDead()))
+        .map(condition ->
+            Problem.error(
+                OutcomeError.SYSTEM_POD_FAILING,
+                workload.name(),
+                "its pod cannot be scheduled: "
+                    + ClusterMessages.quote(text(condition, "/message")),
+                "Uncordon a node, make room on one, or undo any recent edit of the workload."));
+  }
+}

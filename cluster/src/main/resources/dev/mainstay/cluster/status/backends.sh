@@ -1,3 +1,0 @@
-# Prints the local proxy's view of its backends, or nothing if the proxy is not running.
-# Needs: status/backends
-print_backends || true
