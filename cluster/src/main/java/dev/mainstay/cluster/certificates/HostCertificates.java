@@ -118,7 +118,7 @@ public record HostCertificates(
                 .ifPresent(one -> served.put(Integer.valueOf(words[1]), one));
         case "key" -> keys.add(word(words, 1));
         case "outdated" -> outdated.add(word(words, 1));
-        case "digest" -> digests.put(word(words, 1), word(words, 2));
+        case "shared-key" -> digests.put(word(words, 1), word(words, 2));
         case "stale" -> stale.add(word(words, 1));
         case "no-openssl" -> looked = false;
         case "end" -> whole = true;

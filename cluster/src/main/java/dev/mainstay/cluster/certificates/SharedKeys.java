@@ -77,8 +77,9 @@ public record SharedKeys(
         continue;
       }
       Optional<String> right =
-          holders.keySet().stream()
-              .filter(version -> holders.get(version).size() >= Quorum.of(spec.masters().size()))
+          holders.entrySet().stream()
+              .filter(each -> each.getValue().size() >= Quorum.of(spec.masters().size()))
+              .map(Map.Entry::getKey)
               .filter(version ->
                   spec.workers().stream()
                       .flatMap(worker ->

@@ -3,11 +3,17 @@ package dev.mainstay.cluster.etcd;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.members.EtcdError;
+import dev.mainstay.cluster.etcd.members.Peers;
+import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.hosts.DiskUsage;
+import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterName;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -95,5 +101,17 @@ public record EtcdMembers(
     public Row {
       peerUrls = List.copyOf(peerUrls);
     }
+  }
+
+  /** The problems of etcd, whether or not the API responds. */
+  public static List<Problem> problems(ClusterSpec spec, ClusterFacts facts, Peers peers) {
+    if (facts.api().isEmpty()) {
+      // Broken connections may be why etcd has no leader.
+      return peers.problems(peers.misses().keySet(), Quorum.of(spec.masters().size()));
+    }
+    ClusterApi api = facts.api().get();
+    List<Problem> problems = new ArrayList<>(api.full() ? List.of(FULL) : List.of());
+    problems.addAll(peers.problems(new Quorum(api.members())));
+    return problems;
   }
 }

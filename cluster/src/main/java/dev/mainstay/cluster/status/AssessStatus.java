@@ -13,6 +13,7 @@ import dev.mainstay.cluster.checks.cluster.NodeFaults;
 import dev.mainstay.cluster.checks.hosts.AssessNode;
 import dev.mainstay.cluster.checks.hosts.HostHealth;
 import dev.mainstay.cluster.checks.hosts.ProxyHealth;
+import dev.mainstay.cluster.etcd.EtcdMembers;
 import dev.mainstay.cluster.etcd.members.Peers;
 import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.hosts.HostsBlock;
@@ -91,7 +92,7 @@ public final class AssessStatus {
     EndOfLife.warning(spec.kubernetes(), now).ifPresent(problems::add);
     problems.addAll(ComponentProblems.of(spec, facts));
     Peers peers = Peers.of(facts);
-    problems.addAll(peers.problems(spec, facts));
+    problems.addAll(EtcdMembers.problems(spec, facts, peers));
     Features.ALL.forEach(feature -> problems.addAll(feature.assess(cluster)));
     Features.objects(spec)
         .forEach(group -> problems.addAll(ObjectHealth.problems(group, spec, facts)));

@@ -1,5 +1,5 @@
 # Compares the keys that all masters share. No key is printed.
-# Prints "digest FILE SHA256" for each key that all masters share, without regard to its whitespace. Prints "digest FILE -" if masters may
+# Prints "shared-key FILE SHA256" for each key that all masters share, without regard to its whitespace. Prints "shared-key FILE -" if masters may
 # differ: during a CA rotation, or if the API server accepts several service account keys.
 report_shared_keys() {
   local file text part sum files=() parts=()
@@ -7,14 +7,14 @@ report_shared_keys() {
     [ -s $file ] || continue
     IFS= read -r -d '' text < $file || true
     if [ -e /var/lib/mainstay/ca-rotation ] || [[ $file = *.pub && $text = *-BEGIN*-BEGIN* ]]; then
-      echo "digest $file -"
+      echo "shared-key $file -"
     else
       exec {part}<<< "${text//[[:space:]]/}"
       files+=("$file") parts+=("/dev/fd/$part")
     fi
   done
   [ ${#files[@]} = 0 ] || while read -r sum _; do
-    echo "digest ${files[0]} $sum"
+    echo "shared-key ${files[0]} $sum"
     files=("${files[@]:1}")
   done < <(sha256sum "${parts[@]}")
 }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -145,7 +146,12 @@ final class SharedKeysTest {
         new NodeName("w1"),
         (_, host) ->
             FakeCertificates.with(
-                host, PKI + "ca.crt", seen.get(new NodeName("m1")).onDisk().get(PKI + "ca.crt")));
+                host,
+                PKI + "ca.crt",
+                Objects.requireNonNull(
+                    Objects.requireNonNull(seen.get(new NodeName("m1")))
+                        .onDisk()
+                        .get(PKI + "ca.crt"))));
     otherCa("m2");
     otherCa("m3");
     assertThat(steps()).isEmpty();

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,8 +61,12 @@ final class PlannerDamageTest extends PlannerCase {
     return Plans.of(SPEC, facts(), bundle);
   }
 
+  private FakeHost named(String host) {
+    return Objects.requireNonNull(hosts.get(host));
+  }
+
   private void report(String host, String lines) {
-    hosts.get(host).runtime = NodeRuntime.parse(KeyedLines.parse(lines), Map.of());
+    named(host).runtime = NodeRuntime.parse(KeyedLines.parse(lines), Map.of());
   }
 
   @Test
@@ -197,35 +202,35 @@ final class PlannerDamageTest extends PlannerCase {
 
   @Test
   void aManifestIsRestoredUnlessAnOperationHasMovedIt() {
-    hosts.get("m3").traces.add(HostFacts.Traces.ETCD_DATA);
+    named("m3").traces.add(HostFacts.Traces.ETCD_DATA);
     report("m3", "lost-file %1$s\ncopy-of %1$s\n".formatted(SCHEDULER));
     report("w1", "lost-file %1$s\ncopy-of %1$s\n".formatted(SCHEDULER));
     assertThat(restoredFiles())
         .containsExactly("restore " + SCHEDULER + ", and restart the kubelet");
-    hosts.get("m3").traces.add(HostFacts.Traces.RETIRED);
+    named("m3").traces.add(HostFacts.Traces.RETIRED);
     assertThat(restoredFiles()).isEmpty();
   }
 
   @Test
   void aMasterThatARecoveryHasLeftBehindIsNotStarted() {
     report("m3", "lost-file %1$s\ncopy-of %1$s\n".formatted(ETCD));
-    hosts.get("m3").traces.add(HostFacts.Traces.ETCD_DATA);
+    named("m3").traces.add(HostFacts.Traces.ETCD_DATA);
     api = Fixture.withMembers(api, api.members().subList(0, 1));
     assertThat(restoredFiles()).isEmpty();
     ClusterFacts withoutApi =
-        Fixture.facts(List.of(hosts.get("m2").facts(), hosts.get("m3").facts()), Optional.empty());
+        Fixture.facts(List.of(named("m2").facts(), named("m3").facts()), Optional.empty());
     assertThat(LostFiles.plan(SPEC, withoutApi).steps()).isEmpty();
   }
 
   @Test
   void etcdIsNotStartedWithoutItsData() {
     report("m3", "lost-file %1$s\ncopy-of %1$s\n".formatted(ETCD));
-    hosts.get("m3").traces.remove(HostFacts.Traces.ETCD_DATA);
+    named("m3").traces.remove(HostFacts.Traces.ETCD_DATA);
     assertThat(restoredFiles()).isEmpty();
     assertThat(Planner.warnings(Plans.input(SPEC, facts(), bundle)))
         .extracting(Problem::code)
         .contains(NodeRepairError.NODE_FILE_LOST);
-    hosts.get("m3").traces.add(HostFacts.Traces.ETCD_DATA);
+    named("m3").traces.add(HostFacts.Traces.ETCD_DATA);
     assertThat(restoredFiles()).hasSize(1);
   }
 
@@ -237,7 +242,7 @@ final class PlannerDamageTest extends PlannerCase {
         "/etc/kubernetes/pki/ca.key"
       })
   void aMasterThatHasAnythingLeftWasNotReset(String trace) {
-    FakeHost m3 = hosts.get("m3");
+    FakeHost m3 = named("m3");
     report("m3", "lost-file /var/lib/kubelet/config.yaml\n");
     m3.manifests.clear();
     m3.traces.clear();

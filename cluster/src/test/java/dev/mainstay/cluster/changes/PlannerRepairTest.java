@@ -14,7 +14,6 @@ import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.files.ConfigureHost;
 import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.observe.ClusterApi;
-import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.HostFile;
@@ -73,15 +72,6 @@ final class PlannerRepairTest extends PlannerCase {
         host("m3", Stage.PROVISIONED),
         w1,
         host("w2", Stage.PROVISIONED));
-  }
-
-  private ClusterFacts facts(ClusterApi api, Stage ofW2) {
-    return Fixture.facts(
-        SPEC.nodes().stream()
-            .map(node -> node.name().value())
-            .map(name -> host(name, name.equals("w2") ? ofW2 : Stage.PROVISIONED).facts())
-            .toList(),
-        Optional.of(api));
   }
 
   private static RoundTrips far(int millis) {

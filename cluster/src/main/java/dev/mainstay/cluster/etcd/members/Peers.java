@@ -1,10 +1,8 @@
 package dev.mainstay.cluster.etcd.members;
 
-import dev.mainstay.cluster.etcd.EtcdMembers;
 import dev.mainstay.cluster.hosts.UnreachedPeers;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import java.util.ArrayList;
@@ -160,17 +158,5 @@ public record Peers(Map<String, Set<String>> misses) {
           return costs ? problem : problem.asWarning();
         })
         .toList();
-  }
-
-  /** The problems of etcd, whether or not the API responds. */
-  public List<Problem> problems(ClusterSpec spec, ClusterFacts facts) {
-    if (facts.api().isEmpty()) {
-      // Broken connections may be why etcd has no leader.
-      return problems(misses().keySet(), Quorum.of(spec.masters().size()));
-    }
-    ClusterApi api = facts.api().get();
-    List<Problem> problems = new ArrayList<>(api.full() ? List.of(EtcdMembers.FULL) : List.of());
-    problems.addAll(problems(new Quorum(api.members())));
-    return problems;
   }
 }

@@ -65,10 +65,13 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
             #!/bin/bash
             case $1 in show) cat "/run/${*: -1}" ;; restart) echo "$*" ;; esac
             EOF
-            %s - - < %s
+            %1$s - - < %2$s
+            echo configured
+            touch /etc/mainstay/containerd.toml
+            %1$s - - < %2$s
             """
                 .formatted(script("hosts/delivery/receive"), stream));
-    assertThat(result.out()).isEqualTo("restart containerd.service\n");
+    assertThat(result.out()).isEqualTo("configured\nrestart containerd.service\n");
   }
 
   @Test
