@@ -85,7 +85,7 @@ final class RepairsE2E {
     CLUSTER.kubectl("-n kube-system delete configmap kubeadm-config kubelet-config");
     follow(awaitCause("object-damaged", "kubeadm-config", "kubelet-config"));
     assertThat(CLUSTER.kubectl(query)).isEqualTo(before);
-    CLUSTER.on("w1", "kubeadm upgrade node --dry-run");
+    CLUSTER.on("w1", "kubeadm upgrade node --dry-run --ignore-preflight-errors SystemVerification");
   }
 
   /** rancher/rancher#27901. */

@@ -59,7 +59,9 @@ final class ErrorMessages {
   private void readCall(TreePath call) {
     List<? extends Tree> arguments = JavaSources.arguments(call.getLeaf());
     if (arguments.size() < 3
-        || !arguments.getFirst().toString().matches("(?s)code|.*Error[.][A-Z_0-9]+")) {
+        || !arguments.getFirst().toString().matches("(?s)code|.*Error[.][A-Z_0-9]+")
+ // A list of codes is no report.
+ || arguments.get(1).toString().matches("\\w+Error[.][A-Z_0-9]+")) {
       return;
     }
     for (Wording wording : contexts(call)) {

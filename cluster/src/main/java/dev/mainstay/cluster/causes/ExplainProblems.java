@@ -8,6 +8,7 @@ import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.logs.Component;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.nodes.shutdown.ShutdownError;
+import dev.mainstay.cluster.objects.ObjectError;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
@@ -231,7 +232,9 @@ public final class ExplainProblems {
               anywhere.contains(problem.code())
                   || (place(problem).equals(cause.where())
                       && (cause.code() == NodeRepairError.NODE_WAS_RESET
-                          || OutcomeCauses.OF_DAMAGE.contains(problem.code()))))
+                          || OutcomeCauses.OF_DAMAGE.contains(problem.code())
+ // The repair of a master's certificates also restores its encryption keys.
+ || (cause.code() == CertificateError.CERTIFICATE_FILE_DAMAGED && problem.code() == EncryptionError.ENCRYPTION_KEYS_DIFFER))))
           .forEach(problem -> link(problem, cause));
     }
   }
@@ -297,11 +300,16 @@ public final class ExplainProblems {
         .filter(node ->
             facts.kubeNode(spec, node).filter(ClusterApi.KubeNode::awaitsNetwork).isPresent())
         .forEach(node -> waiting.add(node.name().value()));
-    if (waiting.size() == spec.nodes().size()) {
+    boolean hasWaitingDns =
+        facts.api().stream()
+            .flatMap(api -> api.dns().nodes().stream())
+            .flatMap(node -> spec.nodeNameOf(node).stream())
+            .anyMatch(node -> waiting.contains(node.value()));
+    if (hasWaitingDns || waiting.size() == spec.nodes().size()) {
       waiting.add("coredns");
     }
-    Stream.of("kube-flannel-ds", "cilium")
-        .flatMap(name -> at(name, Set.of(OutcomeError.SYSTEM_POD_FAILING)))
+    Stream.of("flannel", "kube-flannel-ds", "cilium")
+        .flatMap(name -> at(name, Set.of(ObjectError.OBJECT_DAMAGED, OutcomeError.SYSTEM_POD_FAILING)))
         .findFirst()
         .ifPresent(cause ->
             waiting.stream()

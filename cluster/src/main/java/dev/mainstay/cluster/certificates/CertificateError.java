@@ -14,8 +14,8 @@ public enum CertificateError implements ErrorCode {
   /** A certificate, key or kubeconfig is missing, empty or truncated. */
   CERTIFICATE_FILE_DAMAGED,
   CERTIFICATE_NOT_LOADED,
-  /** Certificates cannot be renewed, usually because the CA has expired or has no key. */
   MASTER_KEYS_DIFFER,
+  /** Certificates cannot be renewed, usually because the CA has expired or has no key. */
   RENEWAL_NOT_POSSIBLE,
   RENEWAL_QUORUM_AT_RISK,
 
