@@ -91,7 +91,6 @@ final class AssembledScriptsTest {
               "checks/pods/(inspect|probe|evidence)",
               "access/admin-conf",
               "diff/read-files",
-              "network/dns/could-move",
               "certificates/(certificates|master-serves|shared-files)",
               "certificates/serving/(kubelets|reported-names)",
               "etcd/(authorities|backups|members/look|restore/others|read-backup)",

@@ -78,7 +78,6 @@ final class ScriptsTest {
           "steps/delete-nodes", // what it changes is the cluster, as the next ones do
           "stored/description",
           "nodes/drain/drain",
-          "network/dns/could-move",
           "network/dns/corefile",
           "network/dns/configure", // changes the cluster, not the host
           "network/firewall/source",

@@ -26,6 +26,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** Parses the responses of the Kubernetes API and etcd that {@code cluster.sh} prints. */
 public final class ClusterAnswers {
@@ -317,9 +318,14 @@ public final class ClusterAnswers {
         || !Set.of("kubernetes.io/os").containsAll(pod.nodeSelector().keySet());
   }
 
+  /** Whether a CoreDNS pod can be scheduled on {@code node}. */
+  public static boolean acceptsDns(JsonNode node) {
+    return acceptsDns(GoJson.read(node, ApiJson.class));
+  }
+
   /**
    * CoreDNS tolerates only the masters' taint. Even PreferNoSchedule may send a pod back to its old
-   * node. DnsScriptsIT holds prelude-dns.sh to the same rule.
+   * node. 
    */
   private static boolean acceptsDns(ApiJson node) {
     return !node.spec().unschedulable()

@@ -1,3 +1,3 @@
 # Says whether this master's own API is ready.
-# Needs: clients
-[ "$(kubectl_here --request-timeout 5s get --raw /readyz 2>&1)" = ok ] || die "the API server is not ready" 75
+# Needs: api/readiness
+is_api_ready /etc/kubernetes/admin.conf https://127.0.0.1:6443 || die "the API server is not ready" 75

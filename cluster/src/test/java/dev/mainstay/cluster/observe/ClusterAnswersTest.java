@@ -311,12 +311,4 @@ public final class ClusterAnswersTest {
     }
   }
 
-  /** Whether a plan expects that CoreDNS can run on a Node with {@code spec}. */
-  public static boolean acceptsDns(String spec) {
-    return !ClusterAnswers.parse(WHOLE + line("nodes", "{\"items\": [{\"spec\": " + spec + "}]}"))
-        .orElseThrow()
-        .dns()
-        .candidates()
-        .isEmpty();
-  }
 }

@@ -1,12 +1,23 @@
 package dev.mainstay.cluster.network.dns;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeClient;
+import dev.mainstay.cluster.observe.ClusterAnswers;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Output;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Moves one CoreDNS pod to another node if all of them are on one. It does not fail if no other
@@ -17,21 +28,53 @@ import java.util.List;
 record SpreadDns(Duration timeout) implements RunnableAction {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
+  private static final String DOING = "spreading the CoreDNS pods across nodes";
+  private static final int NOT_YET = 75;
+  private static final ApiRequest NODES = ApiRequest.get(ApiKind.NODE.path(""));
+  private static final ApiRequest PODS =
+      ApiRequest.get(ApiKind.POD.path("kube-system"))
+          .with("labelSelector", "k8s-app=kube-dns")
+          .with("fieldSelector", "status.phase!=Failed,status.phase!=Succeeded");
+
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
-    NodeSpec master = context.controlPlane().readyMaster();
-    RemoteScripts remote = context.remote();
-    return remote
-            .until(
-                master, "network/dns/could-move", timeout, PAUSE, not -> progress.at(not.tail(1)))
-            .isSuccess()
-        && !remote
-            .run(
-                master,
-                "spreading the CoreDNS pods across nodes",
-                "network/dns/spread",
-                List.of(),
-                StepContext.API_DEADLINE)
-            .isBlank();
+    return spread(context.remote(), context.controlPlane().readyMaster(), progress);
+  }
+
+  boolean spread(RemoteScripts remote, NodeSpec master, Progress progress) throws InterruptedException {
+    return remote.waitUpTo(timeout).every(PAUSE).reporting(progress::at)
+        .<Boolean>until(() -> attempt(remote, master))
+        .unlessStopped().value().orElse(false);
+  }
+
+  private static Wait.Result<Boolean> attempt(RemoteScripts remote, NodeSpec master) throws InterruptedException {
+    KubeClient api = KubeClient.doing(DOING, remote, master);
+    // A pod that is not ready moves first. The others keep responding.
+    List<JsonNode> pods =
+        items(api, PODS).filter(pod -> !pod.path("metadata").has("deletionTimestamp")).sorted(Comparator.comparing(SpreadDns::isReady)).toList();
+    Set<String> nodes = pods.stream().map(pod -> pod.at("/spec/nodeName").asString("")).collect(Collectors.toSet());
+    if (nodes.isEmpty() || nodes.contains("")) {
+      return Wait.pending("some CoreDNS pods are not scheduled yet; they need a node whose pod network has started");
+    }
+    if (pods.size() == 1 || nodes.size() > 1) {
+      return Wait.done(false);
+    }
+    if (items(api, NODES).filter(ClusterAnswers::acceptsDns).allMatch(node -> nodes.contains(node.at("/metadata/name").asString("")))) {
+      return Wait.pending("no node other than %s is schedulable yet".formatted(String.join("", nodes)));
+    }
+    Output output = remote.tryRun(master, "network/dns/spread", List.of(pods.getFirst().at("/metadata/name").asString("")), StepContext.API_DEADLINE);
+    if (!output.isSuccess() && output.exit() != NOT_YET) {
+      throw RemoteScripts.failure(master, DOING, output);
+    }
+    return output.isSuccess() ? Wait.done(true) : Wait.pending(output.tail(1));
+  }
+
+  /** A list that is unknown only prolongs the wait, as an empty one does. */
+  private static Stream<JsonNode> items(KubeClient api, ApiRequest list) throws InterruptedException {
+    return api.tryGet(list).stream().flatMap(all -> all.path("items").valueStream());
+  }
+
+  private static boolean isReady(JsonNode pod) {
+    return pod.at("/status/conditions").valueStream().anyMatch(one -> one.path("type").asString("").equals("Ready") && one.path("status").asString("").equals("True"));
   }
 }

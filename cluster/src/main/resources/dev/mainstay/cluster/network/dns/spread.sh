@@ -1,8 +1,4 @@
-# Moves one of CoreDNS's pods where all are on one node: kubeadm starts them while there is no other. Prints which. Those that stay
-# answer meanwhile, and CoreDNS's own preference keeps the new one away from them.
+# Deletes the CoreDNS pod $1, so that it starts on another node. Exits with 75 while no new pod could be created.
 # Needs: network/dns/dns
-are=$(dns_pods)
-all_on_one "$are" || exit 0
-read -r node pod _ <<< "$are"
-another_could "$node" || exit 0
-kube_dns delete pod "$pod" --wait=false
+ensure_new_pods 75
+kube_dns delete pod "$1" --ignore-not-found --wait=false

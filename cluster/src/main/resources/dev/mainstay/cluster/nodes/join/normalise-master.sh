@@ -1,6 +1,6 @@
 # Unbinds a master from its address once kubeadm is done with it. $1: its full name. $2: the cluster's endpoint, a URL.
 # May be run at any time.
-# Needs: clients control-plane failures kubeconfig step-lock
+# Needs: api/readiness clients control-plane failures kubeconfig step-lock
 one_at_a_time
 name=$1
 changed=
@@ -31,7 +31,7 @@ for kubeconfig in admin super-admin; do
 done
 use_own_apiserver
 tries=0
-until [ "$(kubectl_here --request-timeout 5s get --raw /readyz 2>/dev/null)" = ok ]; do
+until is_api_ready /etc/kubernetes/admin.conf https://127.0.0.1:6443; do
   tries=$((tries + 1))
   [ $tries -lt 240 ] || die "$(failed_component; echo "the API server on this master did not become ready: $(kubectl_here --request-timeout 5s get --raw '/readyz?verbose' 2>&1 | grep -v '^\[+\]' | head -n 5)")"
   sleep 0.25

@@ -1,12 +1,12 @@
 # Makes a provisioned master's proxy point to itself. Standard input: its haproxy.cfg. $2: its address.
-# Needs: failures files input kubelet-record proxy step-lock
+# Needs: api/readiness failures files input kubelet-record proxy step-lock
 take_input "$1"
 one_at_a_time
 has_authority || lay_authority
 check_proxy_config "$input"
 take_proxy_config
 tries=0
-until [ "$(kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout 5s get --raw /readyz 2>/dev/null)" = ok ]; do
+until is_api_ready /etc/kubernetes/admin.conf; do
   tries=$((tries + 1))
   [ $tries -lt 120 ] || die "$(failed_component; echo "the API server does not respond through this master's local proxy")"
   sleep 0.25
