@@ -188,7 +188,8 @@ final class SimulatedHosts implements Hosts {
           case READ_API ->
               new FakeApi()
                   .list(".*/(persistentvolumes|poddisruptionbudgets|pods)")
- .list("/api/v1/namespaces/kube-system/pods", "{\"spec\": {\"nodeName\": \"any\"}}")
+                  .list(
+                      "/api/v1/namespaces/kube-system/pods", "{\"spec\": {\"nodeName\": \"any\"}}")
                   .respond(input(command))
                   .stdout();
           default -> "";

@@ -60,8 +60,8 @@ final class ErrorMessages {
     List<? extends Tree> arguments = JavaSources.arguments(call.getLeaf());
     if (arguments.size() < 3
         || !arguments.getFirst().toString().matches("(?s)code|.*Error[.][A-Z_0-9]+")
- // A list of codes is no report.
- || arguments.get(1).toString().matches("\\w+Error[.][A-Z_0-9]+")) {
+        // A list of codes is no report.
+        || arguments.get(1).toString().matches("\\w+Error[.][A-Z_0-9]+")) {
       return;
     }
     for (Wording wording : contexts(call)) {

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.causes;
 
+import dev.mainstay.cluster.encryption.SecretsError;
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
@@ -233,8 +234,10 @@ public final class ExplainProblems {
                   || (place(problem).equals(cause.where())
                       && (cause.code() == NodeRepairError.NODE_WAS_RESET
                           || OutcomeCauses.OF_DAMAGE.contains(problem.code())
- // The repair of a master's certificates also restores its encryption keys.
- || (cause.code() == CertificateError.CERTIFICATE_FILE_DAMAGED && problem.code() == EncryptionError.ENCRYPTION_KEYS_DIFFER))))
+                          // The repair of a master's certificates also restores its encryption
+                          // keys.
+                          || (cause.code() == CertificateError.CERTIFICATE_FILE_DAMAGED
+                              && problem.code() == SecretsError.ENCRYPTION_KEYS_DIFFER))))
           .forEach(problem -> link(problem, cause));
     }
   }
@@ -309,7 +312,8 @@ public final class ExplainProblems {
       waiting.add("coredns");
     }
     Stream.of("flannel", "kube-flannel-ds", "cilium")
-        .flatMap(name -> at(name, Set.of(ObjectError.OBJECT_DAMAGED, OutcomeError.SYSTEM_POD_FAILING)))
+        .flatMap(
+            name -> at(name, Set.of(ObjectError.OBJECT_DAMAGED, OutcomeError.SYSTEM_POD_FAILING)))
         .findFirst()
         .ifPresent(cause ->
             waiting.stream()

@@ -325,7 +325,7 @@ public final class ClusterAnswers {
 
   /**
    * CoreDNS tolerates only the masters' taint. Even PreferNoSchedule may send a pod back to its old
-   * node. 
+   * node.
    */
   private static boolean acceptsDns(ApiJson node) {
     return !node.spec().unschedulable()

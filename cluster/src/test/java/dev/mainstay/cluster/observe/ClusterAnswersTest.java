@@ -310,5 +310,4 @@ public final class ClusterAnswersTest {
       assertThat(ClusterAnswers.parse(WHOLE.substring(0, cut))).isNotNull();
     }
   }
-
 }

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.network.dns;
 
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.observe.ClusterAnswers;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -41,28 +42,49 @@ record SpreadDns(Duration timeout) implements RunnableAction {
     return spread(context.remote(), context.controlPlane().readyMaster(), progress);
   }
 
-  boolean spread(RemoteScripts remote, NodeSpec master, Progress progress) throws InterruptedException {
-    return remote.waitUpTo(timeout).every(PAUSE).reporting(progress::at)
+  boolean spread(RemoteScripts remote, NodeSpec master, Progress progress)
+      throws InterruptedException {
+    return remote
+        .waitUpTo(timeout)
+        .every(PAUSE)
+        .reporting(progress::at)
         .<Boolean>until(() -> attempt(remote, master))
-        .unlessStopped().value().orElse(false);
+        .unlessStopped()
+        .value()
+        .orElse(false);
   }
 
-  private static Wait.Result<Boolean> attempt(RemoteScripts remote, NodeSpec master) throws InterruptedException {
+  private static Wait.Result<Boolean> attempt(RemoteScripts remote, NodeSpec master)
+      throws InterruptedException {
     KubeClient api = KubeClient.doing(DOING, remote, master);
     // A pod that is not ready moves first. The others keep responding.
     List<JsonNode> pods =
-        items(api, PODS).filter(pod -> !pod.path("metadata").has("deletionTimestamp")).sorted(Comparator.comparing(SpreadDns::isReady)).toList();
-    Set<String> nodes = pods.stream().map(pod -> pod.at("/spec/nodeName").asString("")).collect(Collectors.toSet());
+        items(api, PODS)
+            .filter(pod -> !pod.path("metadata").has("deletionTimestamp"))
+            .sorted(Comparator.comparing(SpreadDns::isReady))
+            .toList();
+    Set<String> nodes =
+        pods.stream().map(pod -> pod.at("/spec/nodeName").asString("")).collect(Collectors.toSet());
     if (nodes.isEmpty() || nodes.contains("")) {
-      return Wait.pending("some CoreDNS pods are not scheduled yet; they need a node whose pod network has started");
+      return Wait.pending(
+          "some CoreDNS pods are not scheduled yet; they need a node whose pod network has"
+              + " started");
     }
     if (pods.size() == 1 || nodes.size() > 1) {
       return Wait.done(false);
     }
-    if (items(api, NODES).filter(ClusterAnswers::acceptsDns).allMatch(node -> nodes.contains(node.at("/metadata/name").asString("")))) {
-      return Wait.pending("no node other than %s is schedulable yet".formatted(String.join("", nodes)));
+    if (items(api, NODES)
+        .filter(ClusterAnswers::acceptsDns)
+        .allMatch(node -> nodes.contains(node.at("/metadata/name").asString("")))) {
+      return Wait.pending(
+          "no node other than %s is schedulable yet".formatted(String.join("", nodes)));
     }
-    Output output = remote.tryRun(master, "network/dns/spread", List.of(pods.getFirst().at("/metadata/name").asString("")), StepContext.API_DEADLINE);
+    Output output =
+        remote.tryRun(
+            master,
+            "network/dns/spread",
+            List.of(pods.getFirst().at("/metadata/name").asString("")),
+            StepContext.API_DEADLINE);
     if (!output.isSuccess() && output.exit() != NOT_YET) {
       throw RemoteScripts.failure(master, DOING, output);
     }
@@ -70,11 +92,12 @@ record SpreadDns(Duration timeout) implements RunnableAction {
   }
 
   /** A list that is unknown only prolongs the wait, as an empty one does. */
-  private static Stream<JsonNode> items(KubeClient api, ApiRequest list) throws InterruptedException {
-    return api.tryGet(list).stream().flatMap(all -> all.path("items").valueStream());
+  private static Stream<JsonNode> items(KubeClient api, ApiRequest list)
+      throws InterruptedException {
+    return Fields.items(api.tryGet(list));
   }
 
   private static boolean isReady(JsonNode pod) {
-    return pod.at("/status/conditions").valueStream().anyMatch(one -> one.path("type").asString("").equals("Ready") && one.path("status").asString("").equals("True"));
+    return Fields.text(Fields.condition(pod, "Ready"), "/status").equals("True");
   }
 }

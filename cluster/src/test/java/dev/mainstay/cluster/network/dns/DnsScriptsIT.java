@@ -78,5 +78,4 @@ final class DnsScriptsIT extends ScriptSandbox {
     assertThat(result.out()).isEmpty();
     assertThat(result.err()).contains("the webhook policy does not respond");
   }
-
 }
