@@ -43,10 +43,7 @@ public record Certificate(
   /** Reads a certificate in DER, or the first one in PEM; empty where it is neither. */
   static Optional<Certificate> parse(byte[] bytes) {
     try {
-      X509Certificate x509 =
-          (X509Certificate)
-              CertificateFactory.getInstance("X.509")
-                  .generateCertificate(new ByteArrayInputStream(bytes));
+      X509Certificate x509 = x509(bytes);
       return Optional.of(
           new Certificate(
               x509.getSubjectX500Principal().getName(),
@@ -69,6 +66,27 @@ public record Certificate(
     } catch (IllegalArgumentException torn) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Identifies a CA by its subject and its public key, which both stay when somebody extends its
+   * certificate.
+   */
+  static Optional<String> identity(String base64) {
+    try {
+      X509Certificate x509 = x509(Base64.getDecoder().decode(base64));
+      return Optional.of(
+          x509.getSubjectX500Principal().getName()
+              + HostFile.sha256(x509.getPublicKey().getEncoded()));
+    } catch (CertificateException | IllegalArgumentException invalid) {
+      return Optional.empty();
+    }
+  }
+
+  private static X509Certificate x509(byte[] bytes) throws CertificateException {
+    return (X509Certificate)
+        CertificateFactory.getInstance("X.509")
+            .generateCertificate(new ByteArrayInputStream(bytes));
   }
 
   private static List<String> names(X509Certificate x509) throws CertificateException {

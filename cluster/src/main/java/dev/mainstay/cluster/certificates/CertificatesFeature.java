@@ -6,6 +6,7 @@ import static dev.mainstay.cluster.pipeline.Milestone.MASTERS_CONNECTED;
 import static dev.mainstay.cluster.pipeline.Milestone.MASTERS_RECONFIGURED;
 import static dev.mainstay.cluster.pipeline.Milestone.WORKERS_JOINED;
 
+import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Milestone;
@@ -43,6 +44,7 @@ public final class CertificatesFeature implements Feature {
       late.phase(path, title, CERTIFICATES_RENEWED);
     });
     return List.of(
+        new PlanTask(Section.START, CertificatesFeature::refuseJoinWithContestedKeys),
         early,
         late,
         new PlanTask(Section.WORKER_JOINS, CertificatesFeature::issueTokens)
@@ -55,6 +57,14 @@ public final class CertificatesFeature implements Feature {
    */
   private static boolean restoresApi(Planning plan) {
     return plan.facts().api().isEmpty() && plan.input().get(PlanRenewal.Renewal.class).bringsBack();
+  }
+
+  private static void refuseJoinWithContestedKeys(Planning plan) {
+    if (!plan.facts().hostsOf(plan.spec().masters()).allMatch(HostFacts::isNode)) {
+      plan.input()
+          .find(NodeCertificates.class)
+          .ifPresent(seen -> SharedKeys.compare(plan.spec(), seen.byNode()).refuseJoin());
+    }
   }
 
   private static void renew(Planning plan, Milestone... after) {

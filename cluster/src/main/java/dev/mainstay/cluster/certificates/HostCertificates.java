@@ -103,7 +103,12 @@ public record HostCertificates(
         case "certificate", "kubeconfig" ->
             Certificate.decode(word(words, 2))
                 .ifPresentOrElse(
-                    one -> onDisk.put(words[1], one),
+                    one -> {
+                      onDisk.put(words[1], one);
+                      if (one.authority()) {
+                        Certificate.identity(words[2]).ifPresent(ca -> digests.put(words[1], ca));
+                      }
+                    },
                     () -> {
                       if (isRequired(word(words, 1))) {
                         damaged.putIfAbsent(words[1], Damage.Kind.INVALID);

@@ -6,7 +6,8 @@ import java.util.Set;
 /**
  * The keys that a master shares with the others.
  *
- * @param digests identifies each key by its path; {@link #EXEMPT} if the masters may differ
+ * @param digests identifies each key and each CA by its path; {@link #EXEMPT} if the masters may
+ *     differ
  * @param staleComponents those that see the current keys only after a restart
  */
 public record KeyState(Map<String, String> digests, Set<String> staleComponents) {

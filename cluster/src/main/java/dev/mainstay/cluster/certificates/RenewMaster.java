@@ -45,7 +45,7 @@ record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
   }
 
   /**
-   * A master that still serves restarts only while enough others do. One that does not serve has
+   * A master that still serves or votes restarts only while enough others do. Any other one has
    * nothing to wait for, and the others may need it.
    */
   boolean restart(CertificateAction.Restart action, Progress progress) throws InterruptedException {
@@ -59,7 +59,9 @@ record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
             .<Integer>until(() -> {
               List<String> unhealthy = unhealthy(action.others());
               int count = action.others().size() - unhealthy.size();
-              return count >= needed || !unhealthy(List.of(action.node())).isEmpty()
+              return count >= needed
+                      || (!unhealthy(List.of(action.node())).isEmpty()
+                          && (count == 0 || !hasNeededVote(action)))
                   ? Wait.done(count)
                   : Wait.pending(String.join("\n", unhealthy));
             })
@@ -70,6 +72,19 @@ record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
     remote.run(
         action.node(), "restarting the control plane", "certificates/restart", arguments, RENEWING);
     return true;
+  }
+
+  /** An etcd member that has lost its certificates still votes over its open connections. */
+  private boolean hasNeededVote(CertificateAction.Restart action) throws InterruptedException {
+    return voters(List.of(action.node())) == 1
+        && voters(action.others()) < Quorum.of(action.members());
+  }
+
+  private int voters(List<NodeSpec> masters) throws InterruptedException {
+    return masters.size()
+        - FanOut.present(
+                masters, master -> remote.whyUnhealthy(master, "nodes/join/is-voter", 1, SHORT))
+            .size();
   }
 
   private static List<String> arguments(CertificateAction.RenewCertificates action) {

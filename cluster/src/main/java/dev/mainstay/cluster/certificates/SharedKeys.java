@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.certificates.KubeadmCertificate.Authority;
 import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -49,6 +50,19 @@ public record SharedKeys(
       }
     }
     return keys;
+  }
+
+  /**
+   * A new master would copy any version of a contested file, and could give the wrong one a
+   * majority.
+   */
+  void refuseJoin() {
+    if (!problems.isEmpty()) {
+      throw new Failure.Refused(
+          CertificateError.MASTER_KEYS_DIFFER,
+          "no master can join, because " + problems.getFirst().what(),
+          problems.getFirst().remedy());
+    }
   }
 
   private static boolean isExempt(Map<NodeName, HostCertificates> seen, String file) {

@@ -1,12 +1,14 @@
 package dev.mainstay.cluster.certificates;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.fixture.FakeCertificates;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StopSignal;
@@ -110,6 +112,8 @@ final class SharedKeysTest {
         .extracting(Problem::what)
         .asString()
         .contains("sa.key differs between m1 and m2");
+    assertThatThrownBy(SharedKeys.compare(SPEC, seen)::refuseJoin)
+        .hasMessageContaining("no master can join");
   }
 
   @Test
@@ -187,8 +191,12 @@ final class SharedKeysTest {
    * The argument with which m1 restarts its etcd while only the masters in {@code healthy} serve;
    * empty if it waits.
    */
-  private static List<String> restartWhile(String healthy) throws InterruptedException {
+  private static List<String> restartWhile(String healthy, String... otherVoters)
+      throws InterruptedException {
     FakeHosts hosts = new FakeHosts();
+    hosts.answer(
+        "nodes/join/is-voter",
+        ran -> new Output((healthy + List.of(otherVoters)).contains(ran.node()) ? 0 : 1, "", ""));
     hosts.answer(
         "certificates/master-serves",
         ran -> new Output(healthy.contains(ran.node()) ? 0 : 75, "", ""));
@@ -212,6 +220,8 @@ final class SharedKeysTest {
     assertThat(restartWhile("m1 m2 m3")).containsExactly("serve");
     assertThat(restartWhile("m1 m2")).isEmpty();
     assertThat(restartWhile("m2")).containsExactly("serve");
+    assertThat(restartWhile("m2", "m1")).isEmpty();
+    assertThat(restartWhile("m2", "m1", "m3")).containsExactly("serve");
     assertThat(restartWhile("")).containsExactly("alone");
   }
 
@@ -229,5 +239,20 @@ final class SharedKeysTest {
     SPEC.masters()
         .forEach(master -> set(master.name().value(), Map.of(), Set.of("kube-apiserver"), lost));
     assertThat(steps()).isEmpty();
+  }
+
+  @Test
+  void aCaThatWasExtendedWithItsOwnKeyIsTheSameCa() {
+    List<String> versions =
+        Scripts.resource("certificates/original-extended-other-ca.txt").lines().toList();
+    seen.clear();
+    for (int i = 0; i < 3; i++) {
+      seen.put(
+          SPEC.masters().get(i).name(),
+          HostCertificates.parse(
+              "certificate %1$sca.crt %2$s\nkey %1$sca.key\nend".formatted(PKI, versions.get(i))));
+    }
+    assertThat(problems()).isEmpty();
+    assertThat(steps()).isNotEmpty().extracting(Step::node).containsOnly("m3");
   }
 }
