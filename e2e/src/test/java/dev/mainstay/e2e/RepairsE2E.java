@@ -230,6 +230,17 @@ final class RepairsE2E {
     CLUSTER.succeeds("apply", "--yes");
   }
 
+  @Test
+  @Order(11)
+  void aKubeProxyThatTheUserScheduledNowhere() {
+    CLUSTER.kubectl(
+        "-n kube-system patch daemonset kube-proxy -p 'spec: {template: {spec: {nodeSelector:"
+            + " {disk: none}}}}'");
+    String advice = awaitCause("system-pod-failing", "matches no node");
+    assertThat(CLUSTER.mainstay("apply", "--yes").exit()).isEqualTo(1);
+    CLUSTER.kubectl(advice.replaceFirst(".*`kubectl (.*)`.*", "$1"));
+  }
+
   /** etcd-io/etcd#13509. */
   @Test
   @Order(12)

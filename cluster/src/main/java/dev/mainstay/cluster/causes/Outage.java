@@ -117,6 +117,15 @@ public record Outage(
     return logLine.filter(Pattern.compile(pattern).asPredicate()).isPresent();
   }
 
+  /**
+   * Whether the component exits with an error other than the loss of its API server, after which it
+   * only waits for its restart.
+   */
+  public boolean isOwnCrash() {
+    return kind == Kind.EXITED
+        && logs("address already in use|no such file|permission denied|panic:");
+  }
+
   /** Whether this outage is the likely cause of a later one on the same node. */
   boolean explains(Outage other) {
     boolean waits =

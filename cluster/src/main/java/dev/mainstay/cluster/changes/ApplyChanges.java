@@ -175,7 +175,7 @@ public final class ApplyChanges {
       lock.requireMajority();
       if (isFinal(spec, changes, request)
           && (changes.leavesBrokenComponents()
-              || (changes.plan().isEmpty() && changes.hasStoppedComponents()))) {
+              || (changes.plan().isEmpty() && changes.needsDiagnosis()))) {
         new FinalCheck(hosts, spec, clock).await(Wait.upTo(FinalCheck.WITHOUT_STEPS));
         // The problem has passed.
         changes = plan(spec, bundle, request);

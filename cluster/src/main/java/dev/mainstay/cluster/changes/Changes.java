@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
+import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.checks.cluster.NodeStartup;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.diff.FindFileDiffs;
@@ -253,9 +254,13 @@ public final class Changes {
         && problems.stream().anyMatch(problem -> FinalCheck.concerns(spec, problem));
   }
 
-  /** Whether a controller manager or a scheduler is down, which the other masters make up for. */
-  boolean hasStoppedComponents() {
-    return facts.anyHost(host -> !host.runtime().staticPods().stopped().isEmpty());
+  /**
+   * Whether a controller is down, or a certificate cannot be reissued. Only the status can judge
+   * these.
+   */
+  boolean needsDiagnosis() {
+    return facts.anyHost(host -> !host.runtime().staticPods().stopped().isEmpty())
+        || problems.stream().anyMatch(problem -> problem.code() == CertificateError.CA_KEY_MISSING);
   }
 
   /** Whether nothing is to be done but to wait until a cluster is well that was not. */

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.changes;
 
+import dev.mainstay.cluster.causes.Outage;
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.checks.cluster.ClusterHealth;
 import dev.mainstay.cluster.checks.cluster.MissingNetwork;
@@ -9,6 +10,8 @@ import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.network.NetworkError;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.objects.ObjectError;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.engine.Wait;
@@ -25,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Mutable: judges the end of an apply by the same snapshot as the status, so that no apply succeeds
@@ -104,6 +108,9 @@ final class FinalCheck {
             () -> {
               ShowStatus.Look look = look();
               List<Problem> broken = broken(look, clock.instant());
+              if (broken.isEmpty()) {
+                broken = unknown(look.facts());
+              }
               causes.set(broken);
               if (broken.isEmpty()) {
                 return Wait.done();
@@ -114,6 +121,16 @@ final class FinalCheck {
                   : Wait.pending(first);
             })
         .orThrow(_ -> LastingProblems.failure(Objects.requireNonNull(causes.get()), ""));
+  }
+
+  /** What could not be inspected is not known to work. */
+  static List<Problem> unknown(ClusterFacts facts) {
+    return Stream.concat(
+            facts.unreachable().values().stream().map(Failure::asProblem),
+            Stream.of(
+                    Queries.unchecked("cluster", "the components, because the API did not respond"))
+                .filter(_ -> facts.api().isEmpty()))
+        .toList();
   }
 
   /** The root causes of the broken components. */
@@ -129,7 +146,8 @@ final class FinalCheck {
             problem.isError()
                 ? DAMAGE.contains(problem.code())
                     || (concerns(status.spec(), problem) && !awaitsUser)
-                : LastingProblems.isLastingOutage(status, problem, now))
+                : LastingProblems.isLastingOutage(status, problem, now)
+                    || status.causes().outage(problem).filter(Outage::isOwnCrash).isPresent())
         .map(problem -> status.causes().of(problem).orElse(problem))
         .distinct()
         .toList();

@@ -166,6 +166,8 @@ record ObserveCluster(
     facts
         .hostsOf(spec.nodes())
         .filter(host -> host.wasReset() && facts.api().isPresent())
+        // Autopilot would refuse its whole plan.
+        .filter(_ -> spec.get(AutopilotFeature.OWN_CHANGES).isEmpty())
         .forEach(host -> names.add(host.node()));
     return names;
   }

@@ -3,18 +3,23 @@ package dev.mainstay.cluster.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.causes.Causes;
+import dev.mainstay.cluster.causes.Outage;
 import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.logs.Component;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class FinalCheckTest {
   private static final ClusterSpec SPEC = Fixture.spec(1, 0);
@@ -54,5 +59,29 @@ final class FinalCheckTest {
                 Problem.error(
                     OutcomeError.PODS_REJECTED, "kube-apiserver", "a webhook is down", "")))
         .isEmpty();
+  }
+
+  @Test
+  void aClusterWhoseApiDidNotRespondIsNotKnownToWork() {
+    assertThat(FinalCheck.unknown(Fixture.facts(List.of(), Optional.empty())))
+        .extracting(Problem::what)
+        .singleElement()
+        .asString()
+        .contains("the API did not respond");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"bind: address already in use, 1", "leaderelection lost, 0"})
+  void aControllerFailsAnApplyUnlessItHasOnlyLostItsApiServer(String log, int causes) {
+    Problem down = Problem.warning(StatusError.COMPONENT_DOWN, "m1", "kube-scheduler is down", "");
+    Outage outage =
+        new Outage(
+            new NodeName("m1"),
+            Component.KUBE_SCHEDULER,
+            Outage.Kind.EXITED,
+            Optional.empty(),
+            "1",
+            Optional.of(log));
+    assertThat(broken(new Causes(Map.of(), Map.of(down, outage)), down)).hasSize(causes);
   }
 }

@@ -10,6 +10,7 @@ import dev.mainstay.cluster.checks.cluster.ClusterHealth;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
@@ -45,6 +46,7 @@ record SystemPods(KubeClient api, Queries queries, ClusterState cluster, ApiCloc
         nodes.stream().collect(Collectors.toMap(node -> node.kube().name(), NodeInspection::node));
     List<Problem> problems = new ArrayList<>();
     for (Workload workload : WORKLOADS) {
+      withoutNodes(workload).ifPresent(problems::add);
       if (unhealthy.contains(workload.name())) {
         Fields.items(
                 api.tryGet(
@@ -60,6 +62,35 @@ record SystemPods(KubeClient api, Queries queries, ClusterState cluster, ApiCloc
       }
     }
     return problems;
+  }
+
+  /**
+   * The rules of the last pods keep working until a reboot. Another pod network may have replaced
+   * kube-proxy in this way.
+   */
+  private Optional<Problem> withoutNodes(Workload workload) {
+    return cluster
+        .facts()
+        .api()
+        .orElseThrow()
+        .objects()
+        .object(
+            ApiRequest.get(
+                "/apis/apps/v1/namespaces/"
+                    + workload.namespace()
+                    + "/daemonsets/"
+                    + workload.name()))
+        .filter(_ -> cluster.spec().network().plugin() == NetworkSpec.Plugin.FLANNEL)
+        .filter(set ->
+            set.path("status").has("observedGeneration")
+                && set.at("/status/desiredNumberScheduled").asInt(-1) == 0)
+        .map(_ ->
+            Problem.error(
+                OutcomeError.SYSTEM_POD_FAILING,
+                workload.name(),
+                "its node selector or node affinity matches no node, so it has no pods",
+                "Undo that edit with `kubectl -n %s rollout undo daemonset %s`."
+                    .formatted(workload.namespace(), workload.name())));
   }
 
   private Optional<Problem> problem(Workload workload, NodeSpec node, JsonNode pod) {
