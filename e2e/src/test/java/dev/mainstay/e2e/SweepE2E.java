@@ -277,6 +277,35 @@ final class SweepE2E {
     count("objects edited and repaired", edits.size());
   }
 
+  @Test
+  @Order(2)
+  void editedSettingsAreRestored() {
+    Map<String, String> edits =
+        Map.of(
+            "-n kube-system get configmap kube-proxy",
+                "s/:7443/:7442/; s/oomScoreAdj: null/oomScoreAdj: 17/",
+            "-n kube-system get configmap kubeadm-config", "s/:7443/:7442/",
+            "-n kube-system get configmap kubelet-config",
+                "s/serverTLSBootstrap: true/serverTLSBootstrap: false/",
+            "-n kube-flannel get configmap kube-flannel-cfg", "s/10.244.0.0/10.245.0.0/");
+    edits.forEach((query, edit) ->
+        CLUSTER.kubectl(
+            "%s -o json | sed '%s' | kubectl --kubeconfig /etc/kubernetes/admin.conf replace -f -"
+                .formatted(query, edit)));
+    assertThat(problems())
+        .contains(
+            "sets server to",
+            "sets controlPlaneEndpoint to",
+            "sets serverTLSBootstrap to",
+            "sets Network to");
+    repair();
+    assertThat(CLUSTER.kubectl("get configmaps -A -o json"))
+        .contains("oomScoreAdj: 17")
+        .doesNotContain(":7442", "10.245.0.0", "serverTLSBootstrap: false");
+    CLUSTER.on("m1", "kubeadm upgrade node phase kubelet-config --dry-run");
+    count("objects edited and repaired", edits.size());
+  }
+
   /**
    * Removes the remaining files of both hosts that match {@code pattern} from the list, and returns
    * them.

@@ -43,7 +43,7 @@ record Defect(KubeObject wanted, Kind kind, String what, List<ApiRequest> reques
     return Optional.of(
         new Defect(
             wanted,
-            wanted.id().kind().equals("ConfigMap") ? Kind.EMPTIED : Kind.EDITED,
+            fields.hasLostKey() ? Kind.EMPTIED : Kind.EDITED,
             String.join(" and ", fields.differences()),
             fields.needsRecreation()
                 ? List.of(

@@ -19,6 +19,7 @@ final class EssentialFields {
   private final ObjectNode repaired;
   private final List<String> differences = new ArrayList<>();
   private boolean needsRecreation;
+  private boolean hasLostKey;
 
   EssentialFields(KubeObject object, JsonNode live) {
     this.wanted = object.tree();
@@ -44,6 +45,10 @@ final class EssentialFields {
   /** Whether a field differs that Kubernetes does not allow to change. */
   boolean needsRecreation() {
     return needsRecreation;
+  }
+
+  boolean hasLostKey() {
+    return hasLostKey;
   }
 
   private static List<String> texts(JsonNode list) {
@@ -125,9 +130,11 @@ final class EssentialFields {
     for (Map.Entry<String, JsonNode> key : wanted.path("data").properties()) {
       if (repaired.path("data").path(key.getKey()).asString("").isBlank()) {
         differences.add("has no " + key.getKey());
+        hasLostKey = true;
         repaired.withObjectProperty("data").set(key.getKey(), key.getValue());
       }
     }
+    differences.addAll(ConfigValues.restore(wanted, repaired));
   }
 
   private void service() {

@@ -73,19 +73,26 @@ public final class PlanObjects {
   }
 
   /**
-   * The token of a pod is invalid for a new ServiceAccount of the same name, and a pod that has
-   * crashed would wait for minutes. Other pods recover by themselves.
+   * The token of a pod is invalid for a new ServiceAccount of the same name. A pod reads its
+   * settings only once, and one that has crashed would wait for minutes. Other pods recover by
+   * themselves.
    */
   private static Optional<KubeObject> restarted(
       ObjectGroup group, List<Defect> defects, ClusterApi api) {
-    boolean hasNewAccount =
-        defects.stream().anyMatch(defect -> defect.wanted().id().kind().equals("ServiceAccount"));
+    boolean isOutdated =
+        defects.stream()
+            .anyMatch(defect ->
+                defect
+                    .wanted()
+                    .id()
+                    .kind()
+                    .equals(defect.isLost() ? "ServiceAccount" : "ConfigMap"));
     return LiveObject.workloadOf(group.declared())
         .filter(workload ->
             defects.stream().noneMatch(defect -> defect.wanted().id().equals(workload.id())))
         .filter(workload ->
             api.workload(workload.id().name())
-                .filter(live -> hasNewAccount || !live.isReadyWithout(0))
+                .filter(live -> isOutdated || !live.isReadyWithout(0))
                 .isPresent());
   }
 }

@@ -13,8 +13,8 @@ import java.util.List;
  * apply restores them.
  *
  * <p>Only essential fields are compared: the permissions of a role, the role and the subjects of a
- * binding, the keys of a ConfigMap, and the address, selector and ports of a Service. Whatever a
- * user has added stays. Of any other kind, only the existence matters.
+ * binding, the keys and the required values of a ConfigMap, and the address, selector and ports of
+ * a Service. Whatever a user has added stays. Of any other kind, only the existence matters.
  */
 public interface ObjectGroup {
   /** The component, for problems and step IDs. */

@@ -250,4 +250,14 @@ final class PlannerDamageTest extends PlannerCase {
     m3.traces.add(trace);
     assertThat(m3.facts().wasReset()).isFalse();
   }
+
+  @Test
+  void anEditedPodRangeIsRestoredAndFlannelRestarts() {
+    live.edit(
+        "configmaps/kube-flannel-cfg",
+        map -> map.withObject("/data").put("net-conf.json", "{\"Network\": \"10.1.0.0/16\"}"));
+    assertThat(step(plan(), "cluster/objects/flannel").what())
+        .contains(
+            "restart its pods", "sets Network to \"10.1.0.0/16\" instead of \"10.244.0.0/16\"");
+  }
 }

@@ -9,8 +9,10 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ObjectGroup;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.node.ObjectNode;
@@ -70,11 +72,7 @@ final class DnsObjects implements ObjectGroup {
       KubeObject declared, ClusterSpec spec, ClusterFacts facts, ApiResponses live) {
     ObjectNode tree = (ObjectNode) declared.tree().deepCopy();
     String address = spec.network().services().first().address(ADDRESS).value();
-    Set<String> inUse =
-        facts.hosts().values().stream()
-            .flatMap(host -> host.runtime().setup().clusterDns().stream())
-            .collect(Collectors.toSet());
-    if (inUse.equals(Set.of(address))) {
+    if (addressOfKubelets(facts).equals(Optional.of(address))) {
       tree.withObjectProperty("spec").put("clusterIP", address);
     }
     if (!selectsNothing(live)) {
@@ -86,7 +84,32 @@ final class DnsObjects implements ObjectGroup {
   @Override
   public List<KubeObject> generate(StepContext context, List<KubeObject> lost)
       throws InterruptedException {
-    return new KubeadmGenerator(context).addon(NAME);
+    List<KubeObject> objects = new KubeadmGenerator(context).addon(NAME);
+    Optional<Address> address =
+        addressOfKubelets(context.facts())
+            .flatMap(Address::parse)
+            .filter(context.spec().network().services().first()::contains);
+    // The kubelets may also use a Service of the user.
+    if (address.isPresent()
+        && context
+            .api("checking the address of the DNS Service")
+            .find(ApiRequest.get("/apis/networking.k8s.io/v1/ipaddresses/" + address.get()))
+            .isEmpty()) {
+      objects.stream()
+          .filter(object -> object.id().kind().equals("Service"))
+          .forEach(service ->
+              service.tree().withObjectProperty("spec").put("clusterIP", address.get().value()));
+    }
+    return objects;
+  }
+
+  /** Empty unless all kubelets use the same one. */
+  private static Optional<String> addressOfKubelets(ClusterFacts facts) {
+    Set<String> inUse =
+        facts.hosts().values().stream()
+            .flatMap(host -> host.runtime().setup().clusterDns().stream())
+            .collect(Collectors.toSet());
+    return inUse.stream().findFirst().filter(_ -> inUse.size() == 1);
   }
 
   /** Whether the Service is known to have no endpoints. */

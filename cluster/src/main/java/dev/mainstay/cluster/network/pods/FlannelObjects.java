@@ -3,6 +3,7 @@ package dev.mainstay.cluster.network.pods;
 import dev.mainstay.cluster.api.ApiResponses;
 import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.api.Manifests;
+import dev.mainstay.cluster.objects.ConfigValues;
 import dev.mainstay.cluster.objects.LiveObject;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -10,8 +11,10 @@ import dev.mainstay.cluster.pipeline.ObjectGroup;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.stored.ClusterDescription;
+import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The objects of Mainstay's flannel. */
 final class FlannelObjects implements ObjectGroup {
@@ -37,8 +40,16 @@ final class FlannelObjects implements ObjectGroup {
   @Override
   public List<KubeObject> required(ClusterSpec spec, ClusterFacts facts, ApiResponses live) {
     ClusterApi api = facts.api().orElseThrow();
+    ConfigValues ranges =
+        new ConfigValues(
+            "net-conf.json",
+            facts.recorded().stream()
+                .flatMap(stored -> stored.network().pods().all().stream())
+                .collect(
+                    Collectors.toMap(
+                        range -> range.isIpv6() ? "/IPv6Network" : "/Network", Cidr::toString)));
     return ClusterDescription.hasAnyNetwork(api.description()) || api.hasWorkload("kube-flannel-ds")
-        ? LiveObject.inUse(OBJECTS, live)
+        ? LiveObject.inUse(OBJECTS, live).stream().map(ranges::requireIn).toList()
         : List.of();
   }
 

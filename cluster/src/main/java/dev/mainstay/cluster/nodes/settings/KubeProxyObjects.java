@@ -3,6 +3,7 @@ package dev.mainstay.cluster.nodes.settings;
 import dev.mainstay.cluster.api.ApiResponses;
 import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.objects.ConfigValues;
 import dev.mainstay.cluster.objects.LiveObject;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -11,6 +12,7 @@ import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.model.ClusterSpec;
 import java.util.List;
+import java.util.Map;
 
 /** The objects of kubeadm's kube-proxy. */
 final class KubeProxyObjects implements ObjectGroup {
@@ -24,7 +26,9 @@ final class KubeProxyObjects implements ObjectGroup {
 
   @Override
   public String harm(KubeObject object) {
-    return "nodes stop updating their rules for Services, and lose them at the next reboot";
+    return object.id().kind().equals("ConfigMap")
+        ? "kube-proxy cannot start with the cluster's settings"
+        : "nodes stop updating their rules for Services, and lose them at the next reboot";
   }
 
   @Override
@@ -35,8 +39,24 @@ final class KubeProxyObjects implements ObjectGroup {
   @Override
   public List<KubeObject> required(ClusterSpec spec, ClusterFacts facts, ApiResponses live) {
     ClusterApi api = facts.api().orElseThrow();
+    ConfigValues settings =
+        ConfigValues.ofSettings(
+            "config.conf",
+            facts.recorded().isEmpty() || PlanSettings.changesKubeProxy(spec, facts)
+                ? Map.of()
+                : spec.settings().kubeProxy());
+    ConfigValues server =
+        new ConfigValues(
+            "kubeconfig.conf",
+            facts
+                .recorded()
+                .map(stored -> Map.of("/clusters/0/cluster/server", "https://" + stored.endpoint()))
+                .orElse(Map.of()));
     return api.hasWorkload(name()) || ClusterHealth.missingAddons(spec, api).contains(name())
-        ? LiveObject.inUse(OBJECTS, live)
+        ? LiveObject.inUse(OBJECTS, live).stream()
+            .map(settings::requireIn)
+            .map(server::requireIn)
+            .toList()
         : List.of();
   }
 

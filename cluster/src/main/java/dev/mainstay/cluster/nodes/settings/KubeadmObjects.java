@@ -6,9 +6,11 @@ import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponses;
 import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.objects.ConfigValues;
 import dev.mainstay.cluster.objects.LiveObject;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ObjectGroup;
+import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.model.ClusterSpec;
@@ -16,6 +18,8 @@ import dev.mainstay.model.KubernetesVersion;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -29,6 +33,7 @@ public final class KubeadmObjects implements ObjectGroup {
   /** The binding that lets the API server connect to kubelets. */
   public static final String KUBELET_CLIENT = "kubeadm:apiserver-kubelet-client";
 
+  private static final String ROTATION = "kubeadm:node-autoapprove-certificate-rotation";
   private static final String CLUSTER_INFO = "cluster-info";
 
   @Override
@@ -40,8 +45,9 @@ public final class KubeadmObjects implements ObjectGroup {
   public String harm(KubeObject object) {
     return switch (object.id().name()) {
       case KUBELET_CLIENT -> "the API server cannot fetch logs or run commands in pods";
-      case "kubeadm:node-autoapprove-certificate-rotation" ->
-          "kubelets cannot renew their client certificates";
+      case "kubeadm-config", "kubelet-config" ->
+          "joins and upgrades of nodes cannot use the cluster's settings";
+      case ROTATION -> "kubelets cannot renew their client certificates";
       default -> "joins and upgrades of nodes fail";
     };
   }
@@ -63,10 +69,35 @@ public final class KubeadmObjects implements ObjectGroup {
             >= 0;
     // The owner of an adopted cluster may have removed permissions on purpose, for example to
     // approve certificates by hand.
-    boolean needsAll =
-        spec.adopt().isEmpty() || !facts.hostsOf(spec.nodes()).allMatch(HostFacts::isProvisioned);
+    boolean joins = !facts.hostsOf(spec.nodes()).allMatch(HostFacts::isProvisioned);
+    Predicate<String> isNeeded =
+        name ->
+            spec.adopt().isEmpty()
+                || name.matches("kube(adm|let)-config")
+                || (joins && !name.equals(KUBELET_CLIENT) && !name.equals(ROTATION));
+    boolean isStored =
+        facts.recorded().isPresent()
+            && new PlanSettings(spec, facts, new PlanDraft()).hasSettingsStored();
+    ConfigValues kubelet =
+        ConfigValues.ofSettings("kubelet", isStored ? spec.settings().kubelet() : Map.of());
+    ConfigValues cluster =
+        new ConfigValues(
+            "ClusterConfiguration",
+            facts
+                .recorded()
+                .map(stored ->
+                    Map.of(
+                        "/controlPlaneEndpoint",
+                        stored.endpoint(),
+                        "/networking/podSubnet",
+                        stored.network().pods().toString(),
+                        "/networking/serviceSubnet",
+                        stored.network().services().toString()))
+                .orElse(Map.of()));
     return OBJECTS.stream()
-        .filter(object -> needsAll || object.id().name().matches("kube(adm|let)-config"))
+        .map(kubelet::requireIn)
+        .map(cluster::requireIn)
+        .filter(object -> isNeeded.test(object.id().name()))
         .filter(object -> hasKubeletBinding || !object.id().name().equals(KUBELET_CLIENT))
         .toList();
   }
