@@ -38,6 +38,11 @@ public record ApiRequest(String method, String path, String header, String body)
     return new ApiRequest("PATCH", path, "Content-Type: application/" + type, Manifests.json(body));
   }
 
+  /** A JSON merge patch, in which null removes a key and an array replaces the whole array. */
+  public static ApiRequest merge(String path, JsonNode body) {
+    return patch(path, "merge-patch+json", body);
+  }
+
   /** Deletes {@code live}, but not a later object of the same name. */
   public static ApiRequest delete(ApiKind kind, KubeObject live) {
     ObjectNode options =

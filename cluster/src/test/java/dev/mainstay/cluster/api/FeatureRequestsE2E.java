@@ -414,4 +414,27 @@ final class FeatureRequestsE2E {
     assertThat(requests.approve(requests.list())).isTrue();
     assertThat(server.shell(conditions)).isEqualTo("Approved");
   }
+
+  @Test
+  void simpleWritesWorkOnAMasterWithoutCurl() throws Exception {
+    String path = ApiKind.CONFIG_MAP.path("default", "plain");
+    ApiRequest create =
+        ApiRequest.send("POST", ApiKind.CONFIG_MAP.path("default"), ApiKind.CONFIG_MAP.named("default", "plain").tree());
+    ApiRequest patch = ApiRequest.merge(path, Manifests.documents("data: {a: b}").getFirst());
+    ApiRequest outdated = ApiRequest.merge(path, Manifests.documents("metadata: {resourceVersion: '1'}").getFirst());
+    ApiRequest delete = ApiRequest.delete(path);
+    // The server has its own mount namespace.
+    String eachCurl = "for curl in /usr/bin/curl /usr/local/lib/mainstay/tools/libexec/curl; do %s $curl; done";
+    server.shell(eachCurl.formatted("mount --bind /dev/null"));
+    try {
+      assertThatThrownBy(() -> api.write(List.of(create, patch.with("dryRun", "All"))))
+          .hasMessageContaining("curl");
+      List<ApiResponse> responses = api.write(List.of(patch, create, create, patch, outdated, delete, delete));
+      assertThat(responses).map(ApiResponse::status).containsExactly(404, 200, 409, 200, 409, 200, 404);
+      assertThat(responses.getFirst().message()).isEqualTo("configmaps \"plain\" not found");
+      assertThat(responses.get(3).body().at("/data/a").asString()).isEqualTo("b");
+    } finally {
+      server.shell(eachCurl.formatted("umount"));
+    }
+  }
 }
