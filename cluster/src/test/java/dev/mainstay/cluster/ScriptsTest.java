@@ -84,7 +84,6 @@ final class ScriptsTest {
           "network/virtualip/look",
           "network/virtualip/probe",
           "hosts/preflight/routed",
-          "nodes/labels/change", // what it changes is the cluster
           "nodes/upgrade/rebooted",
           "nodes/upgrade/packages-idle",
           "nodes/settings/upload-config", // likewise
@@ -99,7 +98,6 @@ final class ScriptsTest {
           "etcd/backups",
           "etcd/read-backup",
           "etcd/receive-backup", // has a directory of its own
-          "nodes/drain/expected",
           "etcd/members/look", // waits for the step lock, and takes it shared
           "etcd/restore/others",
           "etcd/snapshot", // writes into a scratch folder of its own
@@ -163,8 +161,7 @@ final class ScriptsTest {
           "verify/image",
           "verify/serve",
           "verify/streams",
-          "verify/write",
-          "nodes/drain/undrain");
+          "verify/write");
 
   private static String own(String name) throws IOException {
     return Files.readString(FOLDER.resolve(name + ".sh"));

@@ -12,6 +12,7 @@ enum HostScript {
   CERTIFICATES("certificates/certificates"),
   API_RESPONDS("steps/answers"),
   READ_API("api/read"),
+  WRITE_API("api/write"),
   REGISTER("steps/register"),
   DRAIN("nodes/drain/drain"),
   DELETE_NODES("steps/delete-nodes"),

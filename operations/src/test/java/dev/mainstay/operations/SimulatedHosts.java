@@ -185,8 +185,9 @@ final class SimulatedHosts implements Hosts {
                       restores.containsKey(name) ? "restore " + restores.get(name) : "",
                       "end ok");
           case CERTIFICATES -> "end\n";
-          case READ_API ->
+          case READ_API, WRITE_API ->
               new FakeApi()
+                  .answer("(GET|PATCH) /api/v1/nodes/[^/]+", 200, "{}")
                   .list(".*/(persistentvolumes|poddisruptionbudgets|pods)")
                   .list(
                       "/api/v1/namespaces/kube-system/pods", "{\"spec\": {\"nodeName\": \"any\"}}")

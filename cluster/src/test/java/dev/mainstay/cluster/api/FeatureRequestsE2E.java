@@ -21,6 +21,7 @@ import dev.mainstay.cluster.nodes.details.InspectNode;
 import dev.mainstay.cluster.nodes.details.NodeDetails;
 import dev.mainstay.cluster.nodes.drain.FindBlockingBudgets;
 import dev.mainstay.cluster.nodes.drain.FindLonePods;
+import dev.mainstay.cluster.nodes.labels.ChangeLabels;
 import dev.mainstay.cluster.nodes.upgrade.FindRemovedApis;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -436,5 +437,16 @@ final class FeatureRequestsE2E {
     } finally {
       server.shell(eachCurl.formatted("umount"));
     }
+  }
+
+  @Test
+  void changesTheLabelsAndTaintsOfANode() throws Exception {
+    create(node("labeled", "labels: {old: a}", "taints: [{key: old, effect: NoSchedule}]"));
+    String changes =
+        "label @ new=b old- -- annotate @ note=c -- taint @ new=d:NoExecute old:NoSchedule- --"
+            + " provider-id @ first -- provider-id @ second --";
+    run(new ChangeLabels(List.of(changes.replace("@", "labeled.demo.internal").split(" ", -1))));
+    assertThat(server.shell("kubectl get node labeled.demo.internal -o 'jsonpath={.metadata.labels.*} {..note} {..providerID} {..taints[*].key}'"))
+        .isEqualTo("b c first new node.kubernetes.io/not-ready");
   }
 }

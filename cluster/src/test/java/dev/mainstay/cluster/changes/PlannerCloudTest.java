@@ -16,13 +16,13 @@ import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.network.dns.ConfigureDns;
 import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
+import dev.mainstay.cluster.nodes.labels.ChangeLabels;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterApi.Workload;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.cluster.steps.ApiScript;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
@@ -179,7 +179,7 @@ final class PlannerCloudTest {
   void existingNodesAreHandedToTheControllerAndStaySchedulable() {
     Plan<Action> plan = plan(CLOUD, running("", node("w1", "10.77.0.21", "")));
 
-    assertThat(((ApiScript) step(plan, "cluster/addons/labels").action()).arguments())
+    assertThat(((ChangeLabels) step(plan, "cluster/addons/labels").action()).arguments())
         .containsSequence(
             "provider-id",
             "w1.demo.internal",

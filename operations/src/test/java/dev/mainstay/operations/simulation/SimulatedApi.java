@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The scripts that query or change the Kubernetes objects and etcd of a {@link World}. */
 record SimulatedApi(World world) {
   private static final String DOMAIN = ".demo.internal";
   private static final String LEAVING = "mainstay.dev/leaving";
-  private static final String EXPECTED = "mainstay.dev/expected-pods";
 
   private static String shortName(String node) {
     return node.replace(DOMAIN, "");
@@ -61,17 +61,6 @@ record SimulatedApi(World world) {
                 one -> arguments.stream().anyMatch(pod -> pod.startsWith("app/" + one.name + "-")))
             .forEach(one -> evict(one, node, 1));
       }
-      case "nodes/drain/undrain" -> {
-        World.Node node = world.node(shortName(arguments.getFirst()));
-        node.annotations.remove(LEAVING);
-        node.isCordoned = false;
-      }
-      case "nodes/drain/expected" -> {
-        if (arguments.size() > 1) {
-          world.node(shortName(arguments.getFirst())).annotations.put(EXPECTED, arguments.get(1));
-        }
-      }
-      case "nodes/labels/change" -> label(arguments);
       case "steps/apply-manifest" -> {
         if (input.contains("\"cluster.json\"")) {
           world.description =
@@ -103,20 +92,30 @@ record SimulatedApi(World world) {
     }
   }
 
-  private void label(List<String> arguments) {
-    for (String change : String.join(" ", arguments).split(" -- ?", 0)) {
-      List<String> words = List.of(change.split(" ", -1));
-      World.Node node = world.nodes.get(shortName(words.get(1)));
-      for (String pair : words.subList(2, words.size())) {
-        if (node != null && pair.contains("=")) {
-          (words.getFirst().equals("label") ? node.labels : node.annotations)
-              .put(pair.split("=", 2)[0], pair.split("=", 2)[1]);
-        }
-      }
-    }
+  Output write(String input) {
+    return new FakeApi().answer("PATCH /api/v1/nodes/[^/]+", this::patchNode).respond(input);
   }
 
-  String query(String script, List<String> arguments) {
+  private static String nodeOf(ApiRequest request) {
+    return shortName(request.path().replace("/api/v1/nodes/", ""));
+  }
+
+  private String patchNode(ApiRequest request) {
+    World.Node node = world.nodes.get(nodeOf(request));
+    JsonNode patch = JsonMapper.shared().readTree(request.body());
+    if (node != null) {
+      merge(node.labels, patch.at("/metadata/labels"));
+      merge(node.annotations, patch.at("/metadata/annotations"));
+      node.isCordoned &= !patch.at("/spec/unschedulable").isNull();
+    }
+    return "{}";
+  }
+
+  private static void merge(Map<String, String> values, JsonNode patch) {
+    patch.forEachEntry((key, value) -> values.compute(key, (_, _) -> value.isNull() ? null : value.asString()));
+  }
+
+  String query(String script) {
     return switch (script) {
       case "observe/cluster" -> cluster();
       case "lock/members" ->
@@ -125,8 +124,6 @@ record SimulatedApi(World world) {
               .collect(Collectors.joining());
       case "nodes/drain/replicas" ->
           world.workloads.stream().map(SimulatedApi::replicas).collect(Collectors.joining());
-      case "nodes/drain/expected" ->
-          world.node(shortName(arguments.getFirst())).annotations.getOrDefault(EXPECTED, "");
       default -> "";
     };
   }
@@ -156,6 +153,9 @@ record SimulatedApi(World world) {
         .answer(
             "GET /api/v1/(nodes|persistentvolumes|pods|namespaces/app/pods)",
             request -> items(list(request)))
+        .answer(
+            "GET /api/v1/nodes/[^/]+",
+            request -> json(Map.of("metadata", Map.of("annotations", world.node(nodeOf(request)).annotations))))
         .respond(input);
   }
 

@@ -49,8 +49,8 @@ record SimulatedHosts(World world, Bundle bundle) implements Hosts {
               hosts/delivery/receive hosts/files/configure nodes/join/credentials nodes/join/init
               nodes/join/join nodes/join/joined-worker nodes/join/serve steps/kubeadm-reset
               steps/remove-member steps/apply-manifest steps/delete-nodes steps/register
-              steps/members-healthy nodes/labels/change nodes/drain/drain nodes/drain/evict
-              nodes/drain/undrain nodes/drain/replicas nodes/drain/expected api/read
+              steps/members-healthy nodes/drain/drain nodes/drain/evict
+              nodes/drain/replicas api/read api/write
               nodes/remove/retire-master nodes/remove/return-master nodes/remove/remove-members
               nodes/remove/reset etcd/backups etcd/read-backup etcd/receive-backup verify/image
               certificates/recovery-tokens
@@ -164,6 +164,9 @@ record SimulatedHosts(World world, Bundle bundle) implements Hosts {
     if (script.equals("api/read")) {
       return api.read(input);
     }
+    if (script.equals("api/write")) {
+      return api.write(input);
+    }
     if (script.equals("verify/image")) {
       return new Output(1, "", "test pods are not simulated");
     }
@@ -191,7 +194,7 @@ record SimulatedHosts(World world, Bundle bundle) implements Hosts {
               machine.backups.entrySet().stream()
                   .map(backup -> backup.getKey() + "\t" + backup.getValue() + "\n")
                   .collect(Collectors.joining());
-          default -> api.query(script, arguments);
+          default -> api.query(script);
         },
         "");
   }

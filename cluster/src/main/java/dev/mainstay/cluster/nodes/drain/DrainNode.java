@@ -2,6 +2,9 @@ package dev.mainstay.cluster.nodes.drain;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
@@ -20,9 +23,13 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Drains and uncordons the nodes of one run. Every drain follows {@link KeepServing}. */
 public final class DrainNode {
+  /** The annotation that {@code prelude-mark.sh} sets before a drain. */
+  private static final String LEAVING = "mainstay.dev/leaving";
 
   /** How long kubectl is let to drain before it is asked anew. */
   private static final Duration ONE_DRAIN = Duration.ofSeconds(15);
@@ -267,14 +274,15 @@ public final class DrainNode {
    * @return whether it stays cordoned
    */
   public boolean undrain(NodeSpec node) throws InterruptedException {
-    return remote
-        .run(
-            controlPlane.readyMaster(),
-            "uncordoning " + node.name(),
-            "nodes/drain/undrain",
-            List.of(spec.kubernetesName(node).value()),
-            SHORT)
-        .strip()
-        .equals("cordoned");
+    KubeClient api = KubeClient.doing("uncordoning " + node.name(), remote, controlPlane.readyMaster());
+    String path = ApiKind.NODE.path("", spec.kubernetesName(node).value());
+    String leaving = api.get(ApiRequest.get(path)).at("/metadata/annotations").path(LEAVING).asString("");
+    ObjectNode patch = JsonMapper.shared().createObjectNode();
+    patch.withObject("/metadata/annotations").putNull(LEAVING);
+    if (leaving.equals("true")) {
+      patch.putObject("spec").putNull("unschedulable");
+    }
+    api.change(List.of(ApiRequest.merge(path, patch)));
+    return leaving.equals("cordoned");
   }
 }

@@ -3,10 +3,10 @@ package dev.mainstay.cluster.nodes.drain;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.nodes.data.FindNodeData;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
-import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import java.util.ArrayList;
@@ -20,6 +20,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * How many pods of each workload must be ready before the server of a drained node is deleted.
@@ -29,6 +31,7 @@ import tools.jackson.databind.JsonNode;
  */
 record ExpectedPods(RemoteScripts remote, ControlPlane controlPlane, KubernetesName node) {
   private static final int MAX_EXPLAINED = 5;
+  private static final String ANNOTATION = "mainstay.dev/expected-pods";
 
   /**
    * Adds the workloads that have a ready pod on the node to the record, and returns it. Pods whose
@@ -37,7 +40,12 @@ record ExpectedPods(RemoteScripts remote, ControlPlane controlPlane, KubernetesN
   Map<String, Integer> record(List<Replicas> workloads) throws InterruptedException {
     Set<String> tied = new FindNodeData(remote, List.of(controlPlane.readyMaster())).tiedPods(node);
     Map<String, Integer> expected = new TreeMap<>();
-    for (String entry : run(List.of(node.value())).strip().split(" ", -1)) {
+    String recorded =
+        api()
+            .find(ApiRequest.get(ApiKind.NODE.path("", node.value())))
+            .map(found -> found.at("/metadata/annotations").path(ANNOTATION).asString(""))
+            .orElse("");
+    for (String entry : recorded.strip().split(" ", -1)) {
       if (entry.matches("[^=]+=\\d{1,9}")) {
         String[] parts = entry.split("=", 2);
         expected.put(parts[0], Integer.valueOf(parts[1]));
@@ -54,21 +62,20 @@ record ExpectedPods(RemoteScripts remote, ControlPlane controlPlane, KubernetesN
   }
 
   void write(Map<String, Integer> expected) throws InterruptedException {
-    run(
-        List.of(
-            node.value(),
+    ObjectNode patch = JsonMapper.shared().createObjectNode();
+    patch
+        .withObject("/metadata/annotations")
+        .put(
+            ANNOTATION,
             expected.entrySet().stream()
                 .map(entry -> entry.getKey() + "=" + entry.getValue())
-                .collect(Collectors.joining(" "))));
+                .collect(Collectors.joining(" ")));
+    api().change(List.of(ApiRequest.merge(ApiKind.NODE.path("", node.value()), patch)));
   }
 
-  private String run(List<String> arguments) throws InterruptedException {
-    return remote.run(
-        controlPlane.readyMaster(),
-        "recording the workloads of " + node.value(),
-        "nodes/drain/expected",
-        arguments,
-        StepContext.API_DEADLINE);
+  private KubeClient api() throws InterruptedException {
+    return KubeClient.doing(
+        "recording the workloads of " + node.value(), remote, controlPlane.readyMaster());
   }
 
   /** A line for each workload, which says why one of its pods is not ready. */

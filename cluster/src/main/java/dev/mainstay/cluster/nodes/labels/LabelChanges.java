@@ -77,7 +77,7 @@ public final class LabelChanges {
   }
 
   /**
-   * What has to change of {@code node}, as {@code change.sh} reads it.
+   * What has to change of {@code node}, as {@link ChangeLabels} reads it.
    *
    * @param before the file as it was last carried out: what it no longer says goes
    */

@@ -13,7 +13,6 @@ import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
-import dev.mainstay.cluster.steps.ApiScript;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -102,7 +101,7 @@ public final class LabelsFeature implements Feature {
                 + String.join(" ", changes).replace(" --", ";").replaceFirst(";$", ""),
             Disruption.NONE,
             after,
-            new ApiScript("labeling nodes", "nodes/labels/change", changes));
+            new ChangeLabels(changes));
     plan.reach(API_CONFIGURED, Set.of(plan.draft().add(Planning.API_PHASE, step)));
   }
 }

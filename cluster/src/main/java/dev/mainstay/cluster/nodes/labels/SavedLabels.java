@@ -2,7 +2,6 @@ package dev.mainstay.cluster.nodes.labels;
 
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.steps.ApiScript;
 import dev.mainstay.cluster.steps.NodeScript;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
@@ -38,7 +37,7 @@ public record SavedLabels(NodeSpec node) implements RunnableAction {
 
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
-    // The host's text becomes arguments of kubectl on a master, so it must contain no options.
+    // The host is not trusted, so its text must not be able to start another change.
     List<String> labels =
         onHost(context, "read")
             .lines()
@@ -49,7 +48,7 @@ public record SavedLabels(NodeSpec node) implements RunnableAction {
           new ArrayList<>(List.of("label", context.spec().kubernetesName(node).value()));
       change.addAll(labels);
       change.add("--");
-      new ApiScript("labeling nodes", "nodes/labels/change", change).run(context, progress);
+      new ChangeLabels(change).run(context, progress);
     }
     onHost(context, "delete");
     return true;

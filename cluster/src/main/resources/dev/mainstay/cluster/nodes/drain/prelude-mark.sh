@@ -1,6 +1,6 @@
 # Records on a Node that Mainstay drains it.
 # Needs: clients
-# Annotates the Node $1 for undrain.sh. The script exits successfully if there is no such Node.
+# Annotates the Node $1 for DrainNode.undrain. The script exits successfully if there is no such Node.
 mark_as_drained() {
   local node=$1 found leaving
   found=$(kubectl_here --request-timeout 20s get node "$node" -o 'jsonpath={.spec.unschedulable}|{.metadata.annotations.mainstay\.dev/leaving}' 2>&1) || case $found in

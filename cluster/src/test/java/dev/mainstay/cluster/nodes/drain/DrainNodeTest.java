@@ -51,6 +51,14 @@ final class DrainNodeTest {
             Optional.empty());
     RemoteScripts remote = new RemoteScripts(hosts);
     drains = new DrainNode(SPEC, remote, new ControlPlane(SPEC, facts, remote), Duration.ZERO);
+    nodesAreMarked("true");
+  }
+
+  private void nodesAreMarked(String leaving) {
+    hosts.api.answer(
+        "(GET|PATCH) /api/v1/nodes/.*",
+        200,
+        "{\"metadata\": {\"annotations\": {\"mainstay.dev/leaving\": \"%s\"}}}".formatted(leaving));
   }
 
   /** Each observation lists pods as {@code STATE NODE}. The last one repeats. w9 is not Ready. */
@@ -77,12 +85,18 @@ final class DrainNodeTest {
 
   private String calls() {
     return hosts.ran.stream()
-        .filter(ran -> ran.script().startsWith("nodes/drain/"))
-        .map(ran ->
-            ran.script().replace("nodes/drain/", "")
-                + (ran.script().endsWith("evict") ? ran.arguments() : ""))
+        .filter(ran -> ran.script().matches("nodes/drain/.*|api/write"))
+        .map(DrainNodeTest::call)
         .collect(Collectors.joining(" "))
         .replace(".demo.internal", "");
+  }
+
+  private static String call(FakeHosts.Ran ran) {
+    if (ran.script().equals("api/write")) {
+      return ran.stdin().contains("\"unschedulable\":null") ? "undrain" : "annotate";
+    }
+    return ran.script().replace("nodes/drain/", "")
+        + (ran.script().endsWith("evict") ? ran.arguments() : "");
   }
 
   @Test
@@ -157,8 +171,9 @@ final class DrainNodeTest {
   @Test
   void aNodeThatItsOwnerHasCordonedDoesNotGetItsPodsBack() throws InterruptedException {
     observes("ready w1, ready w2", "unschedulable -, ready w2");
-    hosts.answer("nodes/drain/undrain", new Output(0, "cordoned\n", ""));
+    nodesAreMarked("cordoned");
     drains.whileDrained(W1, LONG, reports::add, () -> {});
+    assertThat(calls()).contains("drain annotate").doesNotContain("undrain");
     assertThat(reports.getLast()).startsWith("warning").contains("fewer ready pods");
   }
 

@@ -119,6 +119,7 @@ final class OsUpdatesTest {
         "nodes/drain/replicas",
         new Output(
             0, "desired a/ReplicaSet/web 1\nready a/ReplicaSet/web w1.demo.internal a/web-1", ""));
+    hosts.api.answer("(GET|PATCH) /api/v1/nodes/w1.demo.internal", 200, "{}");
     context.run(Plans.step(plan, "nodes/reboot/w1"), _ -> {});
     assertThat(hosts.ran)
         .map(FakeHosts.Ran::script)
@@ -127,7 +128,7 @@ final class OsUpdatesTest {
             "nodes/drain/replicas",
             "nodes/drain/drain",
             "nodes/upgrade/reboot",
-            "nodes/drain/undrain",
+            "api/write",
             "nodes/drain/replicas");
   }
 }
