@@ -9,7 +9,6 @@ import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.steps.ApiScript;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -37,8 +36,7 @@ import tools.jackson.databind.JsonNode;
 record RetiredNodes(List<String> retired, List<String> blocked, List<String> kept) {
   static final String PHASE = "nodes/retire";
 
-  private static final String LABEL = "node-restriction.kubernetes.io/mainstay-retired";
-  private static final String ADMISSION = "/apis/admissionregistration.k8s.io/v1/";
+  static final String LABEL = "node-restriction.kubernetes.io/mainstay-retired";
 
   /** Empty if no node can have been retired, or the API is down. */
   static Optional<RetiredNodes> query(Hosts hosts, ClusterState cluster, Logbook logbook) {
@@ -61,8 +59,7 @@ record RetiredNodes(List<String> retired, List<String> blocked, List<String> kep
     List<List<JsonNode>> lists =
         api.itemsOfEach(
             Stream.of(
-                    ADMISSION + "validatingadmissionpolicies",
-                    ADMISSION + "validatingadmissionpolicybindings",
+                    BlockKubelets.POLICIES, BlockKubelets.BINDINGS,
                     ApiKind.NODE.path(""))
                 .map(path -> ApiRequest.listMetadata(path).with("labelSelector", LABEL))
                 .toList());
@@ -123,10 +120,7 @@ record RetiredNodes(List<String> retired, List<String> blocked, List<String> kep
                       ? "remove the admission policy for replaced nodes"
                       : "reject writes from the kubelets of " + String.join(", ", retired),
                   Set.of(),
-                  new ApiScript(
-                      "changing the admission policy for replaced nodes",
-                      "autopilot/block",
-                      retired)));
+                  new BlockKubelets(retired)));
     }
     Set<String> policy = plan.draft().ids(PHASE);
     for (String node : retired) {

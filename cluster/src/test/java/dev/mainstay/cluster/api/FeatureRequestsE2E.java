@@ -380,17 +380,22 @@ final class FeatureRequestsE2E {
     List<String> blocked = List.of("old1.demo.internal", "old2.demo.internal");
     List<String> kept = List.of("old2.demo.internal");
     assertThat(RetirementRequests.retired(lists, SPEC)).isEqualTo(List.of(none, none, none));
-    remote.run(server.node(), "blocking", "autopilot/block", blocked, StepContext.API_DEADLINE);
-    create(node("old2", "", ""));
-    remote.run(
-        server.node(),
-        "retiring",
-        "autopilot/retire",
-        List.of("old2.demo.internal", "keep"),
-        StepContext.API_DEADLINE);
+    run(RetirementRequests.block(blocked));
+    create(
+        node("old1", "", "taints: [{key: node.kubernetes.io/out-of-service, effect: NoExecute}]"),
+        node("old2", "", ""),
+        node("old3", "", ""),
+        pod("fenced", "old1", OWNER.formatted("StatefulSet")),
+        pod("not-fenced", "old2", OWNER.formatted("StatefulSet")));
+    for (String node : List.of("old1", "old2", "old3", "absent")) {
+      run(RetirementRequests.retire(node + ".demo.internal"));
+    }
+    assertThat(server.shell("kubectl get nodes -o name")).doesNotContain("old1", "old3");
     assertThat(RetirementRequests.retired(lists, SPEC)).isEqualTo(List.of(blocked, blocked, kept));
     server.shell("kubectl delete validatingadmissionpolicybinding mainstay-retired-nodes");
     assertThat(RetirementRequests.retired(lists, SPEC)).isEqualTo(List.of(kept, none, kept));
+    run(RetirementRequests.block(none));
+    assertThat(server.shell("kubectl get validatingadmissionpolicies -o name")).isEmpty();
   }
 
   @Test

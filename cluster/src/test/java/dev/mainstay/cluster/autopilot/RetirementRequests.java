@@ -2,6 +2,7 @@ package dev.mainstay.cluster.autopilot;
 
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.KubeClient;
+import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.model.ClusterSpec;
 import java.util.List;
 
@@ -17,5 +18,13 @@ public final class RetirementRequests {
   public static List<List<String>> retired(ApiLists api, ClusterSpec spec) {
     RetiredNodes nodes = RetiredNodes.query(api, spec, List.of());
     return List.of(nodes.retired(), nodes.blocked(), nodes.kept());
+  }
+
+  public static RunnableAction block(List<String> nodes) {
+    return new BlockKubelets(nodes);
+  }
+
+  public static RunnableAction retire(String node) {
+    return new RetireNodeObject(node);
   }
 }
