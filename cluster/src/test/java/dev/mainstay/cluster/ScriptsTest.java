@@ -76,7 +76,6 @@ final class ScriptsTest {
           "steps/delete-nodes", // what it changes is the cluster, as the next ones do
           "stored/description",
           "nodes/drain/drain",
-          "network/dns/corefile",
           "network/dns/configure", // changes the cluster, not the host
           "network/firewall/source",
           "network/virtualip/look",
@@ -133,7 +132,6 @@ final class ScriptsTest {
           "rotation/files",
           "rotation/look",
           "rotation/publish",
-          "rotation/reissue-tokens",
           "rotation/sign-server",
           "changes/admission",
           "nodes/drain/evict",

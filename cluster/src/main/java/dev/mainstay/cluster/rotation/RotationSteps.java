@@ -2,6 +2,7 @@ package dev.mainstay.cluster.rotation;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
@@ -71,7 +72,7 @@ final class RotationSteps {
           run(worker, "changing the CAs", "worker", state);
       case RotationAction.ReissueKubelet reissue -> reissue(reissue);
       case RotationAction.RefreshTokens() -> {
-        run(anyMaster, "reissuing service account tokens", "reissue-tokens");
+        TokenSecrets.reissue(KubeClient.doing("reissuing service account tokens", remote, anyMaster));
         progress.at("waiting for pods to load their tokens");
         Wait.Timer.SYSTEM.sleep(TOKEN_RELOAD);
       }

@@ -30,6 +30,7 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.rotation.TokenRequests;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
@@ -453,5 +454,17 @@ final class FeatureRequestsE2E {
     run(new ChangeLabels(List.of(changes.replace("@", "labeled.demo.internal").split(" ", -1))));
     assertThat(server.shell("kubectl get node labeled.demo.internal -o 'jsonpath={.metadata.labels.*} {..note} {..providerID} {..taints[*].key}'"))
         .isEqualTo("b c first new node.kubernetes.io/not-ready");
+  }
+
+  @Test
+  void removesOnlyServiceAccountTokensFromSecrets() throws Exception {
+    TokenRequests.reissue(api);
+    String secret =
+        "{apiVersion: v1, kind: Secret, type: %s, data: {token: dA==, other: bw==}, metadata:"
+            + " {name: %s, annotations: {kubernetes.io/service-account.name: default}}}";
+    create(secret.formatted("kubernetes.io/service-account-token", "a"), secret.formatted("Opaque", "b"));
+    TokenRequests.reissue(api);
+    assertThat(server.shell("kubectl get secrets a b -o 'jsonpath={range .items[*]}{.data.token},{.data.other};{end}'"))
+        .isEqualTo(",bw==;dA==,bw==;");
   }
 }

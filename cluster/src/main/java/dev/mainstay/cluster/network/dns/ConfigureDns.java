@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.network.dns;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.network.NetworkError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.RunnableAction;
@@ -27,12 +30,10 @@ public record ConfigureDns(DnsChange change, boolean awaitsPods) implements Runn
     String corefile = "";
     if (change.changesForwarding()) {
       String current =
-          remote.run(
-              master,
-              "reading the Corefile",
-              "network/dns/corefile",
-              List.of(),
-              StepContext.API_DEADLINE);
+          KubeClient.doing("reading the Corefile", remote, master)
+              .get(ApiRequest.get(ApiKind.CONFIG_MAP.path("kube-system", "coredns")))
+              .at("/data/Corefile")
+              .asString("");
       corefile =
           Corefile.withForwarding(current, change.wanted().forward(), change.before().forward())
               .orElseThrow(() ->

@@ -1,3 +1,0 @@
-# Prints the Corefile. Changes nothing.
-# Needs: network/dns/corefile
-read_corefile
