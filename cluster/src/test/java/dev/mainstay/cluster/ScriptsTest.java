@@ -45,8 +45,6 @@ final class ScriptsTest {
           "failover/clear", // these five use only the API
           "failover/confirm-off",
           "failover/guard",
-          "failover/records",
-          "failover/limit",
           "failover/report",
           "failover/fence",
           "drill/nodedown/create",

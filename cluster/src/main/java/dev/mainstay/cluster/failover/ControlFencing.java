@@ -2,12 +2,15 @@ package dev.mainstay.cluster.failover;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.controller.fencing.Budget;
+import dev.mainstay.controller.http.HttpKubernetes;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -82,12 +85,12 @@ public record ControlFencing(Hosts hosts, ClusterSpec spec, Clock clock) {
       throws InterruptedException {
     ObjectNode patch = JsonMapper.shared().createObjectNode();
     patch.putObject("data").put(key, value);
-    new RemoteScripts(hosts)
-        .run(
-            Observe.ready(spec, facts.hosts()).getFirst(),
-            "changing the limits of fencing",
-            "failover/limit",
-            List.of(patch.toString()),
-            StepContext.API_DEADLINE);
+    KubeClient api =
+        KubeClient.doing("changing the limits of fencing", new RemoteScripts(hosts), Observe.ready(spec, facts.hosts()).getFirst());
+    if (api.find(ApiRequest.get(HttpKubernetes.FENCING)).isEmpty()) {
+      ApiKind kind = ApiKind.CONFIG_MAP;
+      api.change(List.of(ApiRequest.send("POST", kind.path("kube-system"), kind.named("kube-system", "mainstay-fencing").tree())));
+    }
+    api.change(List.of(ApiRequest.merge(HttpKubernetes.FENCING, patch)));
   }
 }

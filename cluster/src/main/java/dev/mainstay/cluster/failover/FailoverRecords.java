@@ -2,10 +2,12 @@ package dev.mainstay.cluster.failover;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
-import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.controller.api.ConfigMap;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.api.Lease;
@@ -22,8 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 
 /**
  * What the node controllers have stored in the API.
@@ -31,46 +31,40 @@ import java.util.regex.Pattern;
  * @param states the state of each node that has one
  */
 record FailoverRecords(Map<NodeName, State> states, Optional<Budget> budget) {
-  private static final Duration DEADLINE = Duration.ofSeconds(10);
-  private static final Pattern RESPONSE = Pattern.compile("(?s)(.*?)\n--(\\d{3})(?:\n|$)");
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
   private static final String SUBJECT = "the verdicts on dead nodes";
 
   /** Throws a {@link Failure} if no master provides them. */
-  static FailoverRecords query(Queries queries, ClusterSpec spec, ClusterFacts facts) {
-    List<String> paths =
-        List.of(
-            HttpKubernetes.LEASES + "?labelSelector=" + NodeRecord.STATE, HttpKubernetes.FENCING);
-    return parse(
-        spec,
-        queries.require(
-            Observe.ready(spec, facts.hosts()), SUBJECT, "failover/records", paths, DEADLINE));
+  static FailoverRecords query(Queries queries, ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
+    List<ApiResponse> responses =
+        KubeClient.checking(SUBJECT, queries.remote(), Observe.ready(spec, facts.hosts()))
+            .within(TIMEOUT)
+            .read(
+                List.of(
+                    ApiRequest.get(HttpKubernetes.LEASES).with("labelSelector", NodeRecord.STATE),
+                    ApiRequest.get(HttpKubernetes.FENCING)));
+    return of(spec, responses.getFirst(), responses.getLast());
   }
 
-  /** Reads the output of {@code records.sh}. */
-  static FailoverRecords parse(ClusterSpec spec, String output) {
-    List<MatchResult> responses = RESPONSE.matcher(output).results().toList();
-    List<String> statuses = responses.stream().map(response -> response.group(2)).toList();
+  static FailoverRecords of(ClusterSpec spec, ApiResponse leases, ApiResponse budget) {
+    List<Integer> statuses = List.of(leases.status(), budget.status());
     try {
-      if (!statuses.equals(List.of("200", "200")) && !statuses.equals(List.of("200", "404"))) {
+      if (leases.status() != 200 || (budget.status() != 200 && !budget.isNotFound())) {
         throw new IllegalArgumentException("the API server responded with " + statuses);
       }
       Map<NodeName, State> states = new TreeMap<>();
       for (Lease lease :
-          Page.read(responses.getFirst().group(1).getBytes(UTF_8), Lease.class).items()) {
+          Page.read(leases.text().getBytes(UTF_8), Lease.class).items()) {
         spec.nodeNameOf(lease.metadata().name())
             .ifPresent(name -> states.put(name, new NodeRecord(lease).state()));
       }
       return new FailoverRecords(
           states,
-          Optional.of(responses.getLast())
-              .filter(response -> response.group(2).equals("200"))
-              .map(response ->
-                  new Budget(Json.read(response.group(1).getBytes(UTF_8), ConfigMap.class))));
+          budget.isNotFound()
+              ? Optional.empty()
+              : Optional.of(new Budget(Json.read(budget.text().getBytes(UTF_8), ConfigMap.class))));
     } catch (IllegalArgumentException unreadable) {
-      throw new Failure.Failed(
-          QueryError.OBSERVATION_FAILED,
-          "could not check " + SUBJECT + ": " + unreadable.getMessage(),
-          "Nothing was changed. Fix the cause, then run the same command again.");
+      throw Queries.failed(SUBJECT, String.valueOf(unreadable.getMessage()));
     }
   }
 }

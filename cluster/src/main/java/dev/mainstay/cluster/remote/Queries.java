@@ -28,6 +28,10 @@ public final class Queries {
     this.remote = remote;
   }
 
+  public RemoteScripts remote() {
+    return remote;
+  }
+
   /** The standard output of {@code script}; empty if the query failed. */
   public Optional<String> run(
       NodeSpec node, String script, List<String> arguments, Duration deadline) {

@@ -3,6 +3,8 @@ package dev.mainstay.cluster.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.report.Fencing;
@@ -38,7 +40,11 @@ final class VerdictsTest {
                   Duration.ofSeconds(30),
                   Optional.of(new FailoverSpec.Fence(Path.of("fence.sh"), Map.of()))));
   private static final NodeName WORKER = new NodeName("w1");
-  private static final String NO_BUDGET = "{}\n--404\n";
+  private static final ApiResponse NO_BUDGET = response(404, "{}");
+
+  private static ApiResponse response(int status, String body) {
+    return ApiResponse.of(ApiRequest.get("/"), status, body);
+  }
 
   private static ControllerReports.Controller controller(long started, long age, Report report) {
     return ControllerReports.parse(
@@ -47,12 +53,10 @@ final class VerdictsTest {
   }
 
   private static List<Problem> problems(
-      String state, String budget, Contact contact, NodeReport.Progress progress) {
+      String state, ApiResponse budget, Contact contact, NodeReport.Progress progress) {
     String leases =
         """
         {"metadata":{},"items":[{"metadata":{"name":"%s","labels":{"failover.mainstay.dev/state":"%s"}}}]}
-
-        --200
         """
             .formatted(SPEC.kubernetesName(Fixture.node(SPEC, "w1")), state);
     ControllerReports.Controller each =
@@ -67,7 +71,7 @@ final class VerdictsTest {
                 Map.of("w1", new NodeReport(contact, 12, progress, NodeReport.Absence.NONE))));
     ControllerReports reports =
         new ControllerReports(Map.of(new NodeName("m1"), each, new NodeName("m2"), each));
-    return new Verdicts(SPEC, FailoverRecords.parse(SPEC, leases + budget), reports)
+    return new Verdicts(SPEC, FailoverRecords.of(SPEC, response(200, leases), budget), reports)
         .problems(Set.of(WORKER));
   }
 
@@ -109,7 +113,7 @@ final class VerdictsTest {
 
   @Test
   void anIgnoredNodeAndTheLimitsOfFencingAreShown() {
-    String budget = "{\"metadata\":{},\"data\":{\"paused\":\"ann\",\"node.w9\":\"1\"}}\n\n--200\n";
+    ApiResponse budget = response(200, "{\"metadata\":{},\"data\":{\"paused\":\"ann\",\"node.w9\":\"1\"}}");
     assertThat(problems("", budget, Contact.MASS_FAILURE, NodeReport.Progress.NONE))
         .map(Problem::what)
         .satisfiesExactly(
@@ -120,7 +124,7 @@ final class VerdictsTest {
 
   @Test
   void aFailedQueryIsNoEmptyAnswer() {
-    assertThatThrownBy(() -> FailoverRecords.parse(SPEC, "{}\n--500\n" + NO_BUDGET))
+    assertThatThrownBy(() -> FailoverRecords.of(SPEC, response(500, "{}"), NO_BUDGET))
         .hasMessageContaining("could not check");
   }
 
