@@ -106,7 +106,7 @@ final class AssembledScriptsTest {
     for (Path prelude : files("prelude.*")) {
       shared.addAll(functions(Files.readString(prelude)));
     }
-    assertThat(shared).contains("die", "one_at_a_time", "api_fetch");
+    assertThat(shared).contains("die", "one_at_a_time", "fetch_responses");
 
     List<String> undefined = new ArrayList<>();
     assembled()

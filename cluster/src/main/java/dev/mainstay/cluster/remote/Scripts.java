@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  *
  * <p>Shared functions are in preludes. A script or a prelude lists those that it uses in a line
  * {@code # Needs: NAME ...}. The name {@code health} stands for {@code remote/prelude-health.sh},
- * and {@code observe/api} for {@code observe/prelude-api.sh}.
+ * and {@code api/reads} for {@code api/prelude-reads.sh}.
  */
 public final class Scripts {
   private static final String ROOT = "/dev/mainstay/cluster/";

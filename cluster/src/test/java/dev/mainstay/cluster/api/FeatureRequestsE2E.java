@@ -467,4 +467,13 @@ final class FeatureRequestsE2E {
     assertThat(server.shell("kubectl get secrets a b -o 'jsonpath={range .items[*]}{.data.token},{.data.other};{end}'"))
         .isEqualTo(",bw==;dA==,bw==;");
   }
+
+  @Test
+  void reportsAKubeletThatTheApiServerCannotReach() throws Exception {
+    create(node("no-address", "", ""));
+    assertThat(
+            remote.read(server.node(), "probing", "certificates/serving/kubelets", List.of("absent", "no-address.demo.internal"), StepContext.API_DEADLINE))
+        .hasLineCount(1)
+        .startsWith("unreachable-kubelet no-address.demo.internal no preferred addresses");
+  }
 }
