@@ -199,7 +199,9 @@ final class ScriptsTest {
     }
     assertThat(users)
         .containsExactlyInAnyOrderElementsOf(
-            Files.readAllLines(Path.of("src/test/resources/scripts-with-kubectl.txt")));
+            Files.readAllLines(Path.of("src/test/resources/scripts-with-kubectl.txt")).stream()
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList());
   }
 
   /** Ubuntu has uutils instead of GNU's coreutils since 25.10. */
