@@ -48,7 +48,13 @@ final class SmokeE2E {
   @Test
   @Order(1)
   void oneApplyCreatesTheClusterAndASecondChangesNothing() {
-    CLUSTER.applyTwice();
+    CLUSTER.succeeds("apply", "--yes", "-o", "json");
+    for (String master : SharedCluster.MASTERS) {
+      // Failover needs the controllers as soon as the apply has ended.
+      assertThat(CLUSTER.on(master, "cat /run/mainstay-node-failover.json"))
+          .contains("\"failures\":[]");
+    }
+    CLUSTER.applyChangesNothing();
     JsonNode status = CLUSTER.isHealthy();
     assertThat(status.path("nodes")).hasSize(4);
     assertThat(status.at("/etcd/healthy").asInt()).isEqualTo(3);

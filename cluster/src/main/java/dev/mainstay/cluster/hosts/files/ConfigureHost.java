@@ -25,9 +25,15 @@ public record ConfigureHost(NodeSpec node, HostDrift drift, String hostsBefore)
 
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
+    boolean isFirstMaster =
+        !context.facts().clusterExists() && node.equals(context.facts().founder(context.spec()));
     List<String> arguments =
         new ArrayList<>(
-            List.of(hostsBefore, drift.proxyElsewhere().isPresent() ? "reload-proxy" : "-"));
+            List.of(
+                hostsBefore,
+                drift.proxyElsewhere().isPresent()
+                    ? "reload-proxy"
+                    : isFirstMaster ? "first-master" : "-"));
     arguments.addAll(drift.staleAddresses());
     Secret files = HostFile.input(writtenFiles());
     context.feed(node, "configuring the host", "hosts/files/configure", files, arguments);

@@ -5,11 +5,13 @@ import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.ssh.Secret;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +75,7 @@ record CreateMaster(
    * Names the etcd member, points the kubeconfigs to the master's own apiserver, waits for its
    * /readyz, and only then lets its proxy lead to itself.
    */
-  boolean finish(NodeSpec node, ProxyTimeouts timeouts) throws InterruptedException {
+  void finish(NodeSpec node, ProxyTimeouts timeouts) throws InterruptedException {
     remote.run(
         node,
         "configuring the master to use its name instead of its IP address",
@@ -88,6 +90,23 @@ record CreateMaster(
         List.of(node.address().value()),
         FINISHING);
     controlPlane.hasFinished(node);
-    return true;
+  }
+
+  /**
+   * The first master of a new cluster is the bottleneck until the second one has joined, so its
+   * node controller starts only then.
+   */
+  void startFirstController(NodeSpec finished, ClusterFacts facts) throws InterruptedException {
+    NodeSpec first = facts.founder(spec);
+    NodeSpec second =
+        facts.reachable(spec.masters()).stream()
+            .filter(master -> !master.equals(first))
+            .findFirst()
+            .orElse(first);
+    if (!facts.clusterExists()
+        && spec.get(FailoverKeys.FAILOVER).isFast()
+        && finished.equals(second)) {
+      remote.run(first, "starting the node controller", "failover/start", List.of(), FINISHING);
+    }
   }
 }

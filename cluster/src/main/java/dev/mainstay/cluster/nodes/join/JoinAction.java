@@ -40,8 +40,11 @@ public sealed interface JoinAction extends RunnableAction {
     return switch (this) {
       case CleanUp(NodeSpec node) -> join.cleanUp(node, context.facts().stageSeen(node.name()));
       case Initialise(NodeSpec node, Optional<Rebuild> rebuild) -> master.initialise(node, rebuild);
-      case FinishMaster(NodeSpec node) ->
-          master.finish(node, ProxyTimeouts.forNode(context.facts(), node));
+      case FinishMaster(NodeSpec node) -> {
+        master.finish(node, ProxyTimeouts.forNode(context.facts(), node));
+        master.startFirstController(node, context.facts());
+        yield true;
+      }
       case JoinMaster(NodeSpec node, Optional<NodeSpec> overlapped) -> {
         JoinTurns turns = context.shared(JoinTurns.class, JoinTurns::new);
         boolean joined = false;

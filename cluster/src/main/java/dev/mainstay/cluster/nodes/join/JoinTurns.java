@@ -39,7 +39,7 @@ final class JoinTurns {
                     ? Wait.hopeless("")
                     : context
                             .remote()
-                            .tryRun(
+                            .look(
                                 previous,
                                 "nodes/join/is-voter",
                                 List.of(),

@@ -1,5 +1,6 @@
 # Writes files and brings the units up. Standard input: MODE PATH BASE64 a line. /etc/hosts is rewritten in
-# place, because containers have it mounted by inode; $2 is the sha256 that it must have before. $3: reload-proxy or -.
+# place, because containers have it mounted by inode; $2 is the sha256 that it must have before. $3: reload-proxy, -, or
+# first-master if a later step starts the node controller.
 # Then the addresses that nodes had before: connections to and from them are dead and would be waited for.
 # Needs: address-change digest failover/remove hosts/delivery/archives files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins network/firewall/remove node nodes/shutdown/logind proxy step-lock
 take_input "$1"
@@ -8,8 +9,8 @@ mkdir -p /var/lib/mainstay
 # what was written but not yet acted upon, also by a run that broke off in between
 unsettled=/var/lib/mainstay/unsettled
 touch $unsettled
-expected=$2
-[ "$3" = - ] || echo /etc/mainstay/haproxy.cfg >> $unsettled
+expected=$2 option=$3
+[ "$option" != reload-proxy ] || echo /etc/mainstay/haproxy.cfg >> $unsettled
 shift 3
 for address in "$@"; do echo "$address" >> $stale; done
 # Where hosts file $1 leads the names in the proxy's configuration. HAProxy looks there only when it is loaded, and is loaded anew
@@ -57,7 +58,7 @@ if [ "$(cat /etc/mainstay/stage 2> /dev/null)" = provisioned ] && [ -f /etc/kube
   echo /etc/mainstay/haproxy.cfg >> $unsettled
 fi
 while read -r mode path data; do
-  mkdir -p "$(dirname "$path")"
+  [ -d "${path%/*}/" ] || mkdir -p "${path%/*}"
   if [ "$path" = /etc/hosts ]; then
     [ -e /etc/hosts ] || : > /etc/hosts
     # The node may have repaired the file since it was inspected.
@@ -182,6 +183,7 @@ keep_running() {
   fi
 }
 for name in $timers; do keep_running "mainstay-$name.timer"; done
+[ "$option" != first-master ] || systemctl is-active -q mainstay-node-failover.service || services=${services/node-failover/}
 for name in $services; do keep_running "mainstay-$name.service" "/etc/mainstay/$name.sh"; done
 keep_running mainstay-apiserver-watch.service /etc/mainstay/watch-apiserver.sh
 keep_running mainstay-etcd-watch.service /etc/mainstay/watch-etcd.sh

@@ -1,6 +1,6 @@
 # Joins this host. Standard input: MODE PATH BASE64 a line (configuration, discovery, and for a master the CA files). $2: its role.
 # The token is removed again whatever happens.
-# Needs: clients cross-signing files input kubeconfig leftovers node nodes/join/kubeadm step-lock write-files
+# Needs: api/readiness clients cross-signing files input kubeconfig leftovers node nodes/join/kubeadm step-lock write-files
 take_input "$1"
 one_at_a_time
 grep -q '[a-z]' /etc/mainstay/stage 2> /dev/null && fail host-changed-during-run "another run has started to set up this host (stage: $(cat /etc/mainstay/stage))" 75
@@ -17,7 +17,7 @@ hasten_bootstrap() {
   local config=/etc/kubernetes/bootstrap-kubelet.conf pem=/var/lib/kubelet/pki/kubelet-client-current.pem
   # no longer than whoever started it lives
   while kill -0 $$ 2> /dev/null && [ ! -e $pem ]; do
-    if [ -e $config ] && { : > /dev/tcp/127.0.0.1/6443; } 2> /dev/null &&
+    if [ -e $config ] && { : > /dev/tcp/127.0.0.1/6443; } 2> /dev/null && is_api_ready /etc/kubernetes/admin.conf https://127.0.0.1:6443 &&
       [ "$(timeout 5 kubectl --kubeconfig $config --request-timeout 3s auth can-i create certificatesigningrequests 2> /dev/null)" = yes ]; then
       # it waits for the disk
       point_kubeconfig $config https://127.0.0.1:6443
