@@ -80,6 +80,7 @@ final class AssembledScriptsTest {
           "scan",
           "setup",
           "state",
+          "static-processes",
           "webhooks");
 
   private static final Pattern READ_ONLY_SCRIPTS =

@@ -67,8 +67,9 @@ public final class AddonsFeature implements Feature {
   }
 
   @Override
-  public List<Problem> review(Hosts hosts, ClusterState cluster, Plan<Action> plan)
+  public List<Problem> review(Hosts hosts, PlanInput input, Plan<Action> plan)
       throws InterruptedException {
+    ClusterState cluster = input.cluster();
     return new FindLocalVolumes(hosts).find(cluster.spec(), cluster.facts());
   }
 

@@ -27,7 +27,8 @@ record BlockKubelets(List<String> nodes) implements RunnableAction {
 
   List<ApiRequest> requests() {
     if (nodes.isEmpty()) {
-      return List.of(ApiRequest.delete(BINDINGS + "/" + NAME), ApiRequest.delete(POLICIES + "/" + NAME));
+      return List.of(
+          ApiRequest.delete(BINDINGS + "/" + NAME), ApiRequest.delete(POLICIES + "/" + NAME));
     }
     List<JsonNode> objects = Manifests.documents(manifest());
     return List.of(apply(POLICIES, objects.getFirst()), apply(BINDINGS, objects.getLast()));
@@ -43,7 +44,8 @@ record BlockKubelets(List<String> nodes) implements RunnableAction {
     String metadata =
         "{name: %s, labels: {%s: 'true'}, annotations: {mainstay.dev/nodes: '%s'}}"
             .formatted(NAME, RetiredNodes.LABEL, String.join(" ", nodes));
-    String users = nodes.stream().map(node -> "'system:node:" + node + "'").collect(Collectors.joining(","));
+    String users =
+        nodes.stream().map(node -> "'system:node:" + node + "'").collect(Collectors.joining(","));
     return """
     apiVersion: admissionregistration.k8s.io/v1
     kind: ValidatingAdmissionPolicy

@@ -28,11 +28,13 @@ record RetireNodeObject(String node) implements RunnableAction {
     boolean isStateful = hasStatefulPods(context.api("listing the pods of " + node));
     KubeClient api = context.api("retiring " + node);
     String path = ApiKind.NODE.path("", node);
-    boolean stays = isStateful && api.find(ApiRequest.get(path)).filter(found -> !isFenced(found)).isPresent();
+    boolean stays =
+        isStateful && api.find(ApiRequest.get(path)).filter(found -> !isFenced(found)).isPresent();
     // The verdict is stored on the Lease.
     api.change(List.of(ApiRequest.delete(HttpKubernetes.LEASES + "/" + node)));
     if (!stays) {
-      return new ApiScript("retiring " + node, "steps/delete-nodes", List.of(node)).run(context, progress);
+      return new ApiScript("retiring " + node, "steps/delete-nodes", List.of(node))
+          .run(context, progress);
     }
     ObjectNode patch = JsonMapper.shared().createObjectNode();
     // Most DaemonSets select nodes by their operating system. Without that label, their rollouts do
@@ -48,7 +50,10 @@ record RetireNodeObject(String node) implements RunnableAction {
   }
 
   private static boolean isFenced(JsonNode found) {
-    return found.at("/spec/taints").findValuesAsString("key").contains("node.kubernetes.io/out-of-service");
+    return found
+        .at("/spec/taints")
+        .findValuesAsString("key")
+        .contains("node.kubernetes.io/out-of-service");
   }
 
   boolean hasStatefulPods(KubeClient api) throws InterruptedException {

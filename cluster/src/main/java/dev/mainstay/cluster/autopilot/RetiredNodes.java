@@ -58,9 +58,7 @@ record RetiredNodes(List<String> retired, List<String> blocked, List<String> kep
   static RetiredNodes query(ApiLists api, ClusterSpec spec, Collection<String> logged) {
     List<List<JsonNode>> lists =
         api.itemsOfEach(
-            Stream.of(
-                    BlockKubelets.POLICIES, BlockKubelets.BINDINGS,
-                    ApiKind.NODE.path(""))
+            Stream.of(BlockKubelets.POLICIES, BlockKubelets.BINDINGS, ApiKind.NODE.path(""))
                 .map(path -> ApiRequest.listMetadata(path).with("labelSelector", LABEL))
                 .toList());
     // The policy has no effect without its binding.

@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.causes;
 
-import dev.mainstay.cluster.encryption.SecretsError;
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
+import dev.mainstay.cluster.encryption.SecretsError;
 import dev.mainstay.cluster.failover.FailoverError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.logs.Component;

@@ -73,7 +73,7 @@ record Pipeline(
     PlanInput input = artifacts.complete(observeFeatures(shared, artifacts, warnings));
     Plan<Action> plan = Planner.plan(input);
     warnings.addAll(Planner.warnings(input));
-    warnings.addAll(new ReviewPlan(hosts, input.cluster(), plan).warnings());
+    warnings.addAll(new ReviewPlan(hosts, input, plan).warnings());
     return Changes.of(input, plan, warnings);
   }
 

@@ -13,8 +13,8 @@ import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.observe.Observe;
-import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.remote.Queries;
@@ -56,16 +56,16 @@ final class ReviewPlan {
           + " validatingwebhookconfigurations,mutatingwebhookconfigurations,validatingadmissionpolicybindings`.";
 
   private final Hosts hosts;
-  private final ClusterState cluster;
+  private final PlanInput input;
   private final ClusterSpec spec;
   private final ClusterFacts facts;
   private final Plan<Action> plan;
 
-  ReviewPlan(Hosts hosts, ClusterState cluster, Plan<Action> plan) {
+  ReviewPlan(Hosts hosts, PlanInput input, Plan<Action> plan) {
     this.hosts = hosts;
-    this.cluster = cluster;
-    this.spec = cluster.spec();
-    this.facts = cluster.facts();
+    this.input = input;
+    this.spec = input.spec();
+    this.facts = input.facts();
     this.plan = plan;
   }
 
@@ -80,7 +80,7 @@ final class ReviewPlan {
     refuseWithoutNetwork();
     List<Problem> warnings = new ArrayList<>(checkAdmission());
     for (Feature feature : Features.ALL) {
-      warnings.addAll(feature.review(hosts, cluster, plan));
+      warnings.addAll(feature.review(hosts, input, plan));
     }
     warnings.addAll(
         new FindLostEdits(hosts)

@@ -86,10 +86,18 @@ public record ControlFencing(Hosts hosts, ClusterSpec spec, Clock clock) {
     ObjectNode patch = JsonMapper.shared().createObjectNode();
     patch.putObject("data").put(key, value);
     KubeClient api =
-        KubeClient.doing("changing the limits of fencing", new RemoteScripts(hosts), Observe.ready(spec, facts.hosts()).getFirst());
+        KubeClient.doing(
+            "changing the limits of fencing",
+            new RemoteScripts(hosts),
+            Observe.ready(spec, facts.hosts()).getFirst());
     if (api.find(ApiRequest.get(HttpKubernetes.FENCING)).isEmpty()) {
       ApiKind kind = ApiKind.CONFIG_MAP;
-      api.change(List.of(ApiRequest.send("POST", kind.path("kube-system"), kind.named("kube-system", "mainstay-fencing").tree())));
+      api.change(
+          List.of(
+              ApiRequest.send(
+                  "POST",
+                  kind.path("kube-system"),
+                  kind.named("kube-system", "mainstay-fencing").tree())));
     }
     api.change(List.of(ApiRequest.merge(HttpKubernetes.FENCING, patch)));
   }

@@ -35,7 +35,8 @@ record FailoverRecords(Map<NodeName, State> states, Optional<Budget> budget) {
   private static final String SUBJECT = "the verdicts on dead nodes";
 
   /** Throws a {@link Failure} if no master provides them. */
-  static FailoverRecords query(Queries queries, ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
+  static FailoverRecords query(Queries queries, ClusterSpec spec, ClusterFacts facts)
+      throws InterruptedException {
     List<ApiResponse> responses =
         KubeClient.checking(SUBJECT, queries.remote(), Observe.ready(spec, facts.hosts()))
             .within(TIMEOUT)
@@ -53,8 +54,7 @@ record FailoverRecords(Map<NodeName, State> states, Optional<Budget> budget) {
         throw new IllegalArgumentException("the API server responded with " + statuses);
       }
       Map<NodeName, State> states = new TreeMap<>();
-      for (Lease lease :
-          Page.read(leases.text().getBytes(UTF_8), Lease.class).items()) {
+      for (Lease lease : Page.read(leases.text().getBytes(UTF_8), Lease.class).items()) {
         spec.nodeNameOf(lease.metadata().name())
             .ifPresent(name -> states.put(name, new NodeRecord(lease).state()));
       }

@@ -63,7 +63,7 @@ public interface Feature {
   }
 
   /** Checks the finished plan against the running cluster, and returns warnings. */
-  default List<Problem> review(Hosts hosts, ClusterState cluster, Plan<Action> plan)
+  default List<Problem> review(Hosts hosts, PlanInput input, Plan<Action> plan)
       throws InterruptedException {
     return List.of();
   }

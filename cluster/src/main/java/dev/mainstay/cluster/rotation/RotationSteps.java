@@ -72,7 +72,8 @@ final class RotationSteps {
           run(worker, "changing the CAs", "worker", state);
       case RotationAction.ReissueKubelet reissue -> reissue(reissue);
       case RotationAction.RefreshTokens() -> {
-        TokenSecrets.reissue(KubeClient.doing("reissuing service account tokens", remote, anyMaster));
+        TokenSecrets.reissue(
+            KubeClient.doing("reissuing service account tokens", remote, anyMaster));
         progress.at("waiting for pods to load their tokens");
         Wait.Timer.SYSTEM.sleep(TOKEN_RELOAD);
       }

@@ -21,9 +21,16 @@ final class TokenSecrets {
   /** Removes each token from its Secret, so that Kubernetes issues a new one. */
   static void reissue(KubeClient api) throws InterruptedException {
     JsonNode secrets =
-        api.get(ApiRequest.listMetadata(SECRET.path("")).with("fieldSelector", "type=kubernetes.io/service-account-token"));
+        api.get(
+            ApiRequest.listMetadata(SECRET.path(""))
+                .with("fieldSelector", "type=kubernetes.io/service-account-token"));
     for (List<ApiRequest> batch :
-        secrets.path("items").valueStream().map(TokenSecrets::removal).gather(Gatherers.windowFixed(BATCH_SIZE)).toList()) {
+        secrets
+            .path("items")
+            .valueStream()
+            .map(TokenSecrets::removal)
+            .gather(Gatherers.windowFixed(BATCH_SIZE))
+            .toList()) {
       api.change(batch);
     }
   }
@@ -32,6 +39,9 @@ final class TokenSecrets {
     ObjectNode patch = JsonMapper.shared().createObjectNode();
     patch.putObject("data").putNull("token");
     return ApiRequest.merge(
-        SECRET.path(secret.at("/metadata/namespace").asString(""), secret.at("/metadata/name").asString("")), patch);
+        SECRET.path(
+            secret.at("/metadata/namespace").asString(""),
+            secret.at("/metadata/name").asString("")),
+        patch);
   }
 }

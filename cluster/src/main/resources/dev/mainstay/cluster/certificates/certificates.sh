@@ -3,6 +3,9 @@
 # Needs: certificates certificates/damage certificates/keys failed-reads
 set +e
 stop_on_failed_reads
+find_static_processes
+# This replaces the prelude's function, which would search again.
+static_process() { echo "${static_processes[$1]:-}"; }
 report_damage
 report_shared_keys
 report_stale_components

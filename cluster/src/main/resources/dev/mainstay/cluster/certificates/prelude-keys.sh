@@ -1,4 +1,5 @@
 # Compares the keys that all masters share. No key is printed.
+# Needs: static-processes
 # Prints "shared-key FILE SHA256" for each key that all masters share, without regard to its whitespace. Prints "shared-key FILE -" if masters may
 # differ: during a CA rotation, or if the API server accepts several service account keys.
 report_shared_keys() {
@@ -21,15 +22,14 @@ report_shared_keys() {
 # Prints "stale COMPONENT" for each component that cannot see the current keys until it restarts. Either a repair has replaced them, or its
 # container still mounts a directory that was deleted.
 report_stale_components() {
-  local pid name component directory cgroup
+  local mounted component directory
   [ ! -f /var/lib/mainstay/stale-keys ] || while read -r component; do echo "stale $component"; done < /var/lib/mainstay/stale-keys
   [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] || return 0
-  while read -r pid name; do
-    component=${name/%controller/controller-manager} directory=/etc/kubernetes/pki cgroup=''
-    [ "$name" != etcd ] || directory+=/etcd
-    [ -e "/proc/$pid/root$directory" ] && [ ! "/proc/$pid/root$directory" -ef $directory ] || continue
-    read -r -d '' cgroup < "/proc/$pid/cgroup"
-    [[ $cgroup =~ pod[0-9a-f]{32}([^0-9a-f]|$) ]] && grep -qsx " *- mountPath: $directory" "/etc/kubernetes/manifests/$component.yaml" &&
-      echo "stale $component"
-  done < <(pgrep -lx 'etcd|kube-apiserver|kube-controller')
+  for component in "${!static_processes[@]}"; do
+    directory=/etc/kubernetes/pki
+    [ "$component" != etcd ] || directory+=/etcd
+    mounted=/proc/${static_processes[$component]}/root$directory
+    [ -e "$mounted" ] && [ ! "$mounted" -ef $directory ] || continue
+    ! grep -qsx " *- mountPath: $directory" "/etc/kubernetes/manifests/$component.yaml" || echo "stale $component"
+  done
 }

@@ -46,7 +46,7 @@ round_trip() {
       began=${EPOCHREALTIME/./}
       { exec 7<> "/dev/tcp/$1/$port"; } 2>&1 && open=1
       took=$((${EPOCHREALTIME/./} - began))
-      [ -z "$open" ] || ! command -v ss > /dev/null || took=$(ss -Htin "dst $at:$port" 2> /dev/null | awk -v took="$took" '
+      [ -z "$open" ] || [ $took -le 10000 ] || ! command -v ss > /dev/null || took=$(ss -Htin "dst $at:$port" 2> /dev/null | awk -v took="$took" '
         match($0, /minrtt:[0-9.]+/) { seen = 1; measured = substr($0, RSTART + 7, RLENGTH - 7) * 1000; if (measured < took) took = measured }
         END { if (seen) printf "%d", took; else print "reset" }')
       echo "$took"
@@ -308,6 +308,7 @@ fi
 [ -s /etc/mainstay/kubelet-reads ] && kubelet_reads | grep -vxFf /etc/mainstay/kubelet-reads | while read -r _ file; do
   say changed "$file $(diff "$kubelet_read/${file##*/}" "$file" 2> /dev/null | grep '^[<>]' | cut -c1-200 | head -n 50 | base64 -w0)"
 done
+find_static_processes
 ready=
 if [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
   setting ' *- --advertise-address=' /etc/kubernetes/manifests/kube-apiserver.yaml
@@ -353,7 +354,7 @@ done
 content settled /etc/mainstay/address
 [ -f /var/lib/mainstay/amending ] && sed 's/^/amending /' /var/lib/mainstay/amending
 etcd_lost_its_data && say etcd-data-lost 1
-if [ -d /var/lib/etcd/member ] && mounted=/proc/$(static_process etcd)/root/etc/hosts && [ ! "$mounted" -ef /etc/hosts ] && [ -e "$mounted" ]; then
+if [ -d /var/lib/etcd/member ] && mounted=/proc/${static_processes[etcd]:-}/root/etc/hosts && [ ! "$mounted" -ef /etc/hosts ] && [ -e "$mounted" ]; then
   # Some cloud images replace the file at each boot. configure.sh also updates the copy that etcd has kept.
   block='/^# BEGIN mainstay /,/^# END mainstay /{/^#/!p}'
   [ "$(sed -n "$block" "$mounted")" = "$(sed -n "$block" /etc/hosts)" ] || say etcd-sees-other-hosts 1

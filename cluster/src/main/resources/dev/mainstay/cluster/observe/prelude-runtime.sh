@@ -1,5 +1,5 @@
 # The part of observe.sh that NodeRuntime reads.
-# Needs: manifests running
+# Needs: manifests running static-processes
 # Prints "other-manifest PATH CONTENT", both in base64, for each file that the kubelet reads as a static pod, except kubeadm's own four.
 other_manifests() {
   local file
@@ -10,25 +10,18 @@ other_manifests() {
 }
 # Prints "running COMPONENT MANIFEST_AGE_SECONDS IMAGE COMMAND_LINE" for each running control plane component. COMMAND_LINE is in base64.
 # Prints "stopped COMPONENT" for the others.
-# This finds the components as static_process does, but starts fewer processes, because status runs it within a time limit.
 running_components() {
-  local processes changed manifest component pid name cgroup image
+  local changed manifest component pid image
   [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] || return 0
   for component in kube-controller-manager kube-scheduler; do [ -f /etc/kubernetes/manifests/$component.yaml ] || echo "stopped $component"; done
-  processes=$(pgrep -lx 'etcd|kube-apiserver|kube-controller|kube-scheduler')
   stat -c '%Z %n' /etc/kubernetes/manifests/{etcd,kube-{apiserver,controller-manager,scheduler}}.yaml | while read -r changed manifest; do
     component=${manifest##*/} component=${component%.yaml}
-    while read -r pid name; do
-      [ "$name" = "${component:0:15}" ] || continue
-      read -r -d '' cgroup < "/proc/$pid/cgroup"
-      [[ ${cgroup:-} =~ pod[0-9a-f]{32}([^0-9a-f]|$) ]] || continue
-      find_image_of_process "$pid"
-      echo -n "running $component $((EPOCHSECONDS - changed)) ${image:--} "
-      base64 -w0 < "/proc/$pid/cmdline"
-      echo
-      continue 2
-    done <<< "$processes"
-    echo "stopped $component"
+    pid=${static_processes[$component]:-}
+    [ -n "$pid" ] || { echo "stopped $component"; continue; }
+    find_image_of_process "$pid"
+    echo -n "running $component $((EPOCHSECONDS - changed)) ${image:--} "
+    base64 -w0 < "/proc/$pid/cmdline"
+    echo
   done
 } 2> /dev/null
 # Prints "missing-image IMAGE" for each image that containerd does not have and that the control plane, or the rollback of an interrupted

@@ -426,18 +426,26 @@ final class FeatureRequestsE2E {
   void simpleWritesWorkOnAMasterWithoutCurl() throws Exception {
     String path = ApiKind.CONFIG_MAP.path("default", "plain");
     ApiRequest create =
-        ApiRequest.send("POST", ApiKind.CONFIG_MAP.path("default"), ApiKind.CONFIG_MAP.named("default", "plain").tree());
+        ApiRequest.send(
+            "POST",
+            ApiKind.CONFIG_MAP.path("default"),
+            ApiKind.CONFIG_MAP.named("default", "plain").tree());
     ApiRequest patch = ApiRequest.merge(path, Manifests.documents("data: {a: b}").getFirst());
-    ApiRequest outdated = ApiRequest.merge(path, Manifests.documents("metadata: {resourceVersion: '1'}").getFirst());
+    ApiRequest outdated =
+        ApiRequest.merge(path, Manifests.documents("metadata: {resourceVersion: '1'}").getFirst());
     ApiRequest delete = ApiRequest.delete(path);
     // The server has its own mount namespace.
-    String eachCurl = "for curl in /usr/bin/curl /usr/local/lib/mainstay/tools/libexec/curl; do %s $curl; done";
+    String eachCurl =
+        "for curl in /usr/bin/curl /usr/local/lib/mainstay/tools/libexec/curl; do %s $curl; done";
     server.shell(eachCurl.formatted("mount --bind /dev/null"));
     try {
       assertThatThrownBy(() -> api.write(List.of(create, patch.with("dryRun", "All"))))
           .hasMessageContaining("curl");
-      List<ApiResponse> responses = api.write(List.of(patch, create, create, patch, outdated, delete, delete));
-      assertThat(responses).map(ApiResponse::status).containsExactly(404, 200, 409, 200, 409, 200, 404);
+      List<ApiResponse> responses =
+          api.write(List.of(patch, create, create, patch, outdated, delete, delete));
+      assertThat(responses)
+          .map(ApiResponse::status)
+          .containsExactly(404, 200, 409, 200, 409, 200, 404);
       assertThat(responses.getFirst().message()).isEqualTo("configmaps \"plain\" not found");
       assertThat(responses.get(3).body().at("/data/a").asString()).isEqualTo("b");
     } finally {
@@ -452,7 +460,10 @@ final class FeatureRequestsE2E {
         "label @ new=b old- -- annotate @ note=c -- taint @ new=d:NoExecute old:NoSchedule- --"
             + " provider-id @ first -- provider-id @ second --";
     run(new ChangeLabels(List.of(changes.replace("@", "labeled.demo.internal").split(" ", -1))));
-    assertThat(server.shell("kubectl get node labeled.demo.internal -o 'jsonpath={.metadata.labels.*} {..note} {..providerID} {..taints[*].key}'"))
+    assertThat(
+            server.shell(
+                "kubectl get node labeled.demo.internal -o 'jsonpath={.metadata.labels.*} {..note}"
+                    + " {..providerID} {..taints[*].key}'"))
         .isEqualTo("b c first new node.kubernetes.io/not-ready");
   }
 
@@ -462,9 +473,14 @@ final class FeatureRequestsE2E {
     String secret =
         "{apiVersion: v1, kind: Secret, type: %s, data: {token: dA==, other: bw==}, metadata:"
             + " {name: %s, annotations: {kubernetes.io/service-account.name: default}}}";
-    create(secret.formatted("kubernetes.io/service-account-token", "a"), secret.formatted("Opaque", "b"));
+    create(
+        secret.formatted("kubernetes.io/service-account-token", "a"),
+        secret.formatted("Opaque", "b"));
     TokenRequests.reissue(api);
-    assertThat(server.shell("kubectl get secrets a b -o 'jsonpath={range .items[*]}{.data.token},{.data.other};{end}'"))
+    assertThat(
+            server.shell(
+                "kubectl get secrets a b -o 'jsonpath={range"
+                    + " .items[*]}{.data.token},{.data.other};{end}'"))
         .isEqualTo(",bw==;dA==,bw==;");
   }
 
@@ -472,7 +488,12 @@ final class FeatureRequestsE2E {
   void reportsAKubeletThatTheApiServerCannotReach() throws Exception {
     create(node("no-address", "", ""));
     assertThat(
-            remote.read(server.node(), "probing", "certificates/serving/kubelets", List.of("absent", "no-address.demo.internal"), StepContext.API_DEADLINE))
+            remote.read(
+                server.node(),
+                "probing",
+                "certificates/serving/kubelets",
+                List.of("absent", "no-address.demo.internal"),
+                StepContext.API_DEADLINE))
         .hasLineCount(1)
         .startsWith("unreachable-kubelet no-address.demo.internal no preferred addresses");
   }

@@ -12,7 +12,12 @@ final class BlockKubeletsTest {
     assertThat(new BlockKubelets(List.of("a", "b")).requests())
         .map(ApiRequest::body)
         .satisfiesExactly(
-            policy -> assertThat(policy).contains("username in ['system:node:a','system:node:b']", "\"a b\"", "\"expression\":\"false\""),
+            policy ->
+                assertThat(policy)
+                    .contains(
+                        "username in ['system:node:a','system:node:b']",
+                        "\"a b\"",
+                        "\"expression\":\"false\""),
             binding -> assertThat(binding).contains("\"policyName\":\"mainstay-retired-nodes\""));
   }
 }

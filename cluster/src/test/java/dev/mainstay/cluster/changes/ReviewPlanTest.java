@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.NodeRuntime;
 import dev.mainstay.cluster.hosts.StaticPodState;
 import dev.mainstay.cluster.hosts.delivery.PlanMissingImages;
 import dev.mainstay.cluster.observe.ClusterAnswersTest;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
@@ -50,7 +50,7 @@ final class ReviewPlanTest extends PlannerCase {
   private List<Problem> review() throws InterruptedException {
     return new ReviewPlan(
             remote,
-            new ClusterState(SPEC, SPEC, facts(Optional.of(Fixture.api(SPEC, bundle)))),
+            Plans.input(SPEC, facts(Optional.of(Fixture.api(SPEC, bundle))), bundle),
             change(hosts))
         .warnings();
   }

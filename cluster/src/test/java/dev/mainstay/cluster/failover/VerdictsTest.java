@@ -113,7 +113,8 @@ final class VerdictsTest {
 
   @Test
   void anIgnoredNodeAndTheLimitsOfFencingAreShown() {
-    ApiResponse budget = response(200, "{\"metadata\":{},\"data\":{\"paused\":\"ann\",\"node.w9\":\"1\"}}");
+    ApiResponse budget =
+        response(200, "{\"metadata\":{},\"data\":{\"paused\":\"ann\",\"node.w9\":\"1\"}}");
     assertThat(problems("", budget, Contact.MASS_FAILURE, NodeReport.Progress.NONE))
         .map(Problem::what)
         .satisfiesExactly(

@@ -112,7 +112,8 @@ record SimulatedApi(World world) {
   }
 
   private static void merge(Map<String, String> values, JsonNode patch) {
-    patch.forEachEntry((key, value) -> values.compute(key, (_, _) -> value.isNull() ? null : value.asString()));
+    patch.forEachEntry(
+        (key, value) -> values.compute(key, (_, _) -> value.isNull() ? null : value.asString()));
   }
 
   String query(String script) {
@@ -155,7 +156,11 @@ record SimulatedApi(World world) {
             request -> items(list(request)))
         .answer(
             "GET /api/v1/nodes/[^/]+",
-            request -> json(Map.of("metadata", Map.of("annotations", world.node(nodeOf(request)).annotations))))
+            request ->
+                json(
+                    Map.of(
+                        "metadata",
+                        Map.of("annotations", world.node(nodeOf(request)).annotations))))
         .respond(input);
   }
 

@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -39,10 +40,15 @@ import java.util.stream.Stream;
 public record CheckOutcomes(RemoteScripts remote, ClusterState cluster, Clock clock) {
   /** Empty while the API is unavailable. */
   public List<Problem> problems() throws InterruptedException {
+    return problems(Optional.empty());
+  }
+
+  /** The same, where the first round uses an inspection that was just made. */
+  List<Problem> problems(Optional<List<NodeInspection>> recent) throws InterruptedException {
     if (cluster.facts().api().isEmpty()) {
       return List.of();
     }
-    List<Problem> first = round(false);
+    List<Problem> first = round(false, recent);
     if (first.stream().noneMatch(Problem::isError)) {
       return first;
     }
@@ -51,7 +57,7 @@ public record CheckOutcomes(RemoteScripts remote, ClusterState cluster, Clock cl
             .filter(Problem::isError)
             .map(CheckOutcomes::subject)
             .collect(Collectors.toSet());
-    return round(true).stream()
+    return round(true, Optional.empty()).stream()
         .filter(problem -> !problem.isError() || suspected.contains(subject(problem)))
         .toList();
   }
@@ -64,7 +70,8 @@ public record CheckOutcomes(RemoteScripts remote, ClusterState cluster, Clock cl
     return problem.code().id() + (isPath ? "" : " " + problem.where());
   }
 
-  private List<Problem> round(boolean isThorough) throws InterruptedException {
+  private List<Problem> round(boolean isThorough, Optional<List<NodeInspection>> recent)
+      throws InterruptedException {
     KubeClient api = api();
     ApiClock time = ApiClock.of(cluster, clock);
     ControlPlaneActivity controlPlane = new ControlPlaneActivity(api, cluster.spec(), isThorough);
@@ -77,7 +84,7 @@ public record CheckOutcomes(RemoteScripts remote, ClusterState cluster, Clock cl
         () ->
             api.tryRead(Stream.concat(lists.stream(), controlPlane.requests().stream()).toList()));
     List<Problem> problems = new ArrayList<>();
-    List<NodeInspection> nodes = inspect(problems::add);
+    List<NodeInspection> nodes = recent.isPresent() ? recent.get() : inspect(problems::add);
     List<NodeInspection> ready = nodes.stream().filter(node -> node.kube().ready()).toList();
     ApiResponses responses =
         query.take(api, Duration.ofSeconds(isThorough ? 30 : 10)).orElse(ApiResponses.NONE);

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Milestone;
 import dev.mainstay.cluster.pipeline.Observation;
+import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
@@ -33,7 +34,7 @@ public final class OutcomesFeature implements Feature {
   private static final String PHASE = "network/repair";
   private static final String DNS = "network/nameservers";
 
-  record Found(List<NodeDefects> nodes, boolean hasOutdatedNameservers) {}
+  record Found(List<NodeInspection> nodes, boolean hasOutdatedNameservers) {}
 
   @Override
   public StatusProbe statusProbe(Hosts hosts, Clock clock) {
@@ -72,7 +73,7 @@ public final class OutcomesFeature implements Feature {
     List<NodeInspection> nodes = check.inspect(observation::warn);
     observation.record(
         new Found(
-            NodeDefects.of(nodes),
+            nodes,
             OutdatedNameservers.find(
                     check.cluster(), nodes, check.api(), new Queries(check.remote()))
                 .isPresent()));
@@ -85,7 +86,9 @@ public final class OutcomesFeature implements Feature {
         new PlanTask(
                 Section.CONTROL_PLANE,
                 plan ->
-                    plan.input().find(Found.class).ifPresent(found -> repair(plan, found.nodes())))
+                    plan.input()
+                        .find(Found.class)
+                        .ifPresent(found -> repair(plan, NodeDefects.of(found.nodes()))))
             .phase(PHASE, "repair the pod network", Milestone.HOSTS_PREPARED),
         new PlanTask(Section.AFTER_ADDONS, OutcomesFeature::restartDns)
             .phase(DNS, "update the nameservers of CoreDNS"));
@@ -163,10 +166,11 @@ public final class OutcomesFeature implements Feature {
 
   /** An empty plan must not suggest that a broken cluster works. */
   @Override
-  public List<Problem> review(Hosts hosts, ClusterState cluster, Plan<Action> plan)
+  public List<Problem> review(Hosts hosts, PlanInput input, Plan<Action> plan)
       throws InterruptedException {
+    ClusterState cluster = input.cluster();
     return plan.isEmpty()
-        ? check(hosts, cluster).problems().stream()
+        ? check(hosts, cluster).problems(input.find(Found.class).map(Found::nodes)).stream()
             .filter(Problem::isError)
             .map(Problem::asWarning)
             .toList()

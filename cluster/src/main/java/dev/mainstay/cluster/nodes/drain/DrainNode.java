@@ -274,9 +274,11 @@ public final class DrainNode {
    * @return whether it stays cordoned
    */
   public boolean undrain(NodeSpec node) throws InterruptedException {
-    KubeClient api = KubeClient.doing("uncordoning " + node.name(), remote, controlPlane.readyMaster());
+    KubeClient api =
+        KubeClient.doing("uncordoning " + node.name(), remote, controlPlane.readyMaster());
     String path = ApiKind.NODE.path("", spec.kubernetesName(node).value());
-    String leaving = api.get(ApiRequest.get(path)).at("/metadata/annotations").path(LEAVING).asString("");
+    String leaving =
+        api.get(ApiRequest.get(path)).at("/metadata/annotations").path(LEAVING).asString("");
     ObjectNode patch = JsonMapper.shared().createObjectNode();
     patch.withObject("/metadata/annotations").putNull(LEAVING);
     if (leaving.equals("true")) {

@@ -66,7 +66,8 @@ public record ChangeLabels(List<String> arguments) implements RunnableAction {
     return changes;
   }
 
-  private static void setProviderId(KubeClient api, String path, String id) throws InterruptedException {
+  private static void setProviderId(KubeClient api, String path, String id)
+      throws InterruptedException {
     ObjectNode patch = JsonMapper.shared().createObjectNode();
     patch.putObject("spec").put("providerID", id);
     try {
@@ -91,13 +92,16 @@ public record ChangeLabels(List<String> arguments) implements RunnableAction {
   }
 
   /** A patch replaces all taints, so it must not overwrite what a controller has just changed. */
-  private static void sendWithTaints(KubeClient api, String path, ObjectNode patch, List<String> changes)
+  private static void sendWithTaints(
+      KubeClient api, String path, ObjectNode patch, List<String> changes)
       throws InterruptedException {
     ApiResponse response;
     int attempts = 0;
     do {
       JsonNode node = api.get(ApiRequest.get(path));
-      patch.withObject("/metadata").put("resourceVersion", node.at("/metadata/resourceVersion").asString(""));
+      patch
+          .withObject("/metadata")
+          .put("resourceVersion", node.at("/metadata/resourceVersion").asString(""));
       patch.putObject("spec").putArray("taints").addAll(taints(node, changes));
       response = api.write(ApiRequest.merge(path, patch));
       attempts++;
@@ -119,7 +123,8 @@ public record ChangeLabels(List<String> arguments) implements RunnableAction {
       }
       if (!change.endsWith("-")) {
         added.add(
-            JsonMapper.shared().createObjectNode()
+            JsonMapper.shared()
+                .createObjectNode()
                 .put("key", pair[0])
                 .put("value", pair.length == 2 ? pair[1] : "")
                 .put("effect", parts[1]));

@@ -137,8 +137,9 @@ public final class NodesFeature implements Feature {
   }
 
   @Override
-  public List<Problem> review(Hosts hosts, ClusterState cluster, Plan<Action> plan)
+  public List<Problem> review(Hosts hosts, PlanInput input, Plan<Action> plan)
       throws InterruptedException {
+    ClusterState cluster = input.cluster();
     List<Problem> warnings =
         new ArrayList<>(new FindLonePods(hosts).find(cluster.spec(), cluster.facts(), plan));
     warnings.addAll(new FindBlockingBudgets(hosts).find(cluster.spec(), cluster.facts(), plan));

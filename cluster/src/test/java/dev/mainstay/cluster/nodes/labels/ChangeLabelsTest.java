@@ -21,7 +21,11 @@ final class ChangeLabelsTest {
 
   private void send(String changes) throws InterruptedException {
     new ChangeLabels(List.of(changes.split(" ", -1)))
-        .send(KubeClient.doing("labeling nodes", new RemoteScripts(hosts), Fixture.spec(1, 0).masters().getFirst()));
+        .send(
+            KubeClient.doing(
+                "labeling nodes",
+                new RemoteScripts(hosts),
+                Fixture.spec(1, 0).masters().getFirst()));
   }
 
   private void assertLastPatch(String yaml) {
@@ -34,7 +38,8 @@ final class ChangeLabelsTest {
     hosts.api.answer(PATCH, 200, "{}");
     send("label w1 a/b=c empty= old- -- annotate w1 note=x=y- --");
     assertThat(hosts.ran).hasSize(1);
-    assertLastPatch("metadata: {labels: {a/b: c, empty: '', old: null}, annotations: {note: x=y-}}");
+    assertLastPatch(
+        "metadata: {labels: {a/b: c, empty: '', old: null}, annotations: {note: x=y-}}");
   }
 
   @Test
@@ -44,12 +49,17 @@ final class ChangeLabelsTest {
         "api/write",
         ran -> {
           Output output = hosts.api.respond(ran.stdin());
-          hosts.api.answer(PATCH, 200, "{}").answer(GET, 200,
-              """
-              {"metadata": {"resourceVersion": "2"}, "spec": {"taints": [
-                {"key": "a", "effect": "NoSchedule"}, {"key": "a", "effect": "NoExecute", "timeAdded": "t"},
-                {"key": "b", "effect": "NoSchedule"}, {"key": "c", "effect": "NoExecute"}]}}
-              """);
+          hosts
+              .api
+              .answer(PATCH, 200, "{}")
+              .answer(
+                  GET,
+                  200,
+                  """
+                  {"metadata": {"resourceVersion": "2"}, "spec": {"taints": [
+                    {"key": "a", "effect": "NoSchedule"}, {"key": "a", "effect": "NoExecute", "timeAdded": "t"},
+                    {"key": "b", "effect": "NoSchedule"}, {"key": "c", "effect": "NoExecute"}]}}
+                  """);
           return output;
         });
     send("taint w1 a=new:NoSchedule b:NoSchedule- -- taint w1 c- --");
@@ -71,6 +81,7 @@ final class ChangeLabelsTest {
     hosts.api.answer(PATCH, 422, "{}").answer(GET, 200, "{\"spec\": {\"providerID\": \"x\"}}");
     send("provider-id w1 id --");
     hosts.api.answer(GET, 200, "{}");
-    assertThatThrownBy(() -> send("provider-id w1 id --")).hasMessageContaining("labeling nodes failed");
+    assertThatThrownBy(() -> send("provider-id w1 id --"))
+        .hasMessageContaining("labeling nodes failed");
   }
 }
