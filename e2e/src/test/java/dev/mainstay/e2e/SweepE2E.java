@@ -90,6 +90,9 @@ final class SweepE2E {
     Map<String, Set<String>> before = new HashMap<>();
     HOSTS.forEach(host -> before.put(host, files(host)));
     CLUSTER.applyTwice();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> !CLUSTER.kubectl("get namespaces").contains("mainstay-verify"));
     for (String host : HOSTS) {
       Set<String> written = files(host);
       written.removeAll(before.getOrDefault(host, Set.of()));
