@@ -104,6 +104,8 @@ record CreateMaster(
             .findFirst()
             .orElse(first);
     if (!facts.clusterExists()
+        // An adoption installs the controller in its second plan.
+        && !facts.anyHost(host -> host.awaitsAdoption(spec))
         && spec.get(FailoverKeys.FAILOVER).isFast()
         && finished.equals(second)) {
       remote.run(first, "starting the node controller", "failover/start", List.of(), FINISHING);
