@@ -39,15 +39,16 @@ public record SharedKeys(
 
   public static SharedKeys compare(ClusterSpec spec, Map<NodeName, HostCertificates> seen) {
     SharedKeys keys = new SharedKeys(new HashMap<>(seen), new TreeSet<>(), new ArrayList<>());
-    if (!isExempt(seen, SA_KEY) && !isExempt(seen, SA_PUBLIC)) {
-      keys.compare(spec, seen, List.of(SA_KEY, SA_PUBLIC));
-    }
+    // The cluster CA is the first one, and the others depend on its result.
     for (Authority authority : Authority.values()) {
       // The owner of an external CA replaces it on one master at a time.
       if (!isExempt(seen, authority.key())
           && seen.values().stream().anyMatch(host -> host.hasKeyOf(authority))) {
         keys.compare(spec, seen, List.of(authority.certificate(), authority.key()));
       }
+    }
+    if (!isExempt(seen, SA_KEY) && !isExempt(seen, SA_PUBLIC)) {
+      keys.compare(spec, seen, List.of(SA_KEY, SA_PUBLIC));
     }
     return keys;
   }
@@ -94,6 +95,8 @@ public record SharedKeys(
           holders.entrySet().stream()
               .filter(each -> each.getValue().size() >= Quorum.of(spec.masters().size()))
               .map(Map.Entry::getKey)
+              // A majority that may have the wrong cluster CA proves nothing about other keys.
+              .filter(_ -> !contested.contains(Authority.CLUSTER.certificate()))
               .filter(version ->
                   spec.workers().stream()
                       .flatMap(worker ->

@@ -20,9 +20,10 @@ static_containers kube-apiserver | xargs -r crictl stop -t "$(drain_seconds)" > 
 [[ " $* " != *' etcd '* ]] || static_containers etcd | xargs -r crictl stop -t 5 > /dev/null
 rm -f /var/lib/mainstay/stale-keys
 systemctl start kubelet.service
-[ "$1" = serve ] || exit 0
+# Without a quorum no API server is ready, but the next master must still wait until this one's etcd runs again.
+is_back() { if [ "$1" = serve ]; then api_serves; else [ -n "$(static_containers etcd)" ]; fi; }
 deadline=$((SECONDS + 180))
-until api_serves; do
+until is_back "$1"; do
   [ $SECONDS -lt $deadline ] || die "$(failed_component ''; echo "the API server on this master did not become ready")"
   sleep 0.5
 done

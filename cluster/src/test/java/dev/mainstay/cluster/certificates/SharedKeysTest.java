@@ -162,6 +162,8 @@ final class SharedKeysTest {
     assertThat(problems())
         .extracting(Problem::code)
         .containsExactly(CertificateError.MASTER_KEYS_DIFFER);
+    keys("a", "b", "b");
+    assertThat(steps()).as("the same majority has another service account key").isEmpty();
   }
 
   @Test
