@@ -39,7 +39,7 @@ public interface Host {
 
   /**
    * Runs a command that changes nothing and prints text. It may share one SSH command with other
-   * queries. If it loses its channel, it is repeated once on a new connection.
+   * queries, and may be repeated on a new connection if it loses its channel.
    */
   default Output query(RemoteCommand command) throws InterruptedException {
     return run(command);

@@ -77,7 +77,7 @@ record Preview(
             cluster
                 .queries()
                 .get()
-                .read(possible.stream().map(preview -> preview.dryRunRequest(cluster)).toList())
+                .dryRun(possible.stream().map(preview -> preview.dryRunRequest(cluster)).toList())
                 .iterator();
         possible.forEach(it ->
             previews.put(

@@ -190,7 +190,18 @@ public final class ChartQueries {
     return response.body();
   }
 
-  /** Sends queries and dry runs. Returns their responses in the same order. */
+  /** Like {@link #read}, but throws if a request gets no response, which is not a rejection. */
+  public List<ApiResponse> dryRun(List<ApiRequest> requests) throws InterruptedException {
+    List<ApiResponse> responses = read(requests);
+    for (ApiResponse response : responses) {
+      if (response.status() == 0) {
+        throw api.failure(response);
+      }
+    }
+    return responses;
+  }
+
+  /** Sends queries, and returns their responses in the same order. */
   public List<ApiResponse> read(List<ApiRequest> requests) throws InterruptedException {
     return api.read(requests);
   }
