@@ -6,10 +6,12 @@ import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.Changes;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.etcd.bucket.CheckBucket;
+import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.cluster.servers.ServerPlan;
 import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
@@ -381,9 +383,15 @@ public final class ApplyOperation implements Operation {
     if (changes.spec().get(ServersFeature.FINDINGS).isPending()) {
       return "The current nodes are up to date, but the servers do not match the cluster file yet.";
     }
-    return changes.warnings().stream()
-            .anyMatch(warning -> warning.code() == ServerError.SERVERS_UNKNOWN)
-        ? "The cluster matches the cluster file, except that its servers could not be checked."
+    if (warns(changes, ServerError.SERVERS_UNKNOWN)) {
+      return "The cluster matches the cluster file, except that its servers could not be checked.";
+    }
+    return warns(changes, QueryError.OBSERVATION_FAILED)
+        ? "The cluster matches the cluster file, except for what could not be checked."
         : "The cluster matches the cluster file.";
+  }
+
+  private static boolean warns(Changes changes, ErrorCode code) {
+    return changes.warnings().stream().anyMatch(warning -> warning.code() == code);
   }
 }

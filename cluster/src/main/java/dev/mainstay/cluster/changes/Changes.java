@@ -251,7 +251,8 @@ public final class Changes {
   public boolean leavesBrokenComponents() {
     return plan.isEmpty()
         && !NodeStartup.blocksPods(spec, facts)
-        && problems.stream().anyMatch(problem -> FinalCheck.concerns(spec, problem));
+        && (problems.stream().anyMatch(problem -> FinalCheck.concerns(spec, problem))
+            || !FinalCheck.failedControllers(spec, problems).isEmpty());
   }
 
   /**

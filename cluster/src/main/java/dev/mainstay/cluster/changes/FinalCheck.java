@@ -1,15 +1,13 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.causes.Outage;
-import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.checks.cluster.ClusterHealth;
 import dev.mainstay.cluster.checks.cluster.MissingNetwork;
 import dev.mainstay.cluster.checks.cluster.NodeStartup;
 import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
-import dev.mainstay.cluster.network.NetworkError;
-import dev.mainstay.cluster.nodes.repair.NodeRepairError;
-import dev.mainstay.cluster.objects.ObjectError;
+import dev.mainstay.cluster.etcd.members.Quorum;
+import dev.mainstay.cluster.failover.FailoverError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.status.ClusterStatus;
@@ -43,20 +41,6 @@ final class FinalCheck {
 
   /** How often the wait for a healthy cluster looks for problems that waiting does not solve. */
   private static final Duration INTERVAL = Duration.ofSeconds(40);
-
-  /** These stay until somebody changes something. */
-  private static final Set<ErrorCode> DAMAGE =
-      Set.of(
-          ObjectError.ADMIN_ACCESS_LOST,
-          ObjectError.OBJECT_DAMAGED,
-          NodeRepairError.NODE_FILE_LOST,
-          NodeRepairError.NODE_REGISTERED_AGAIN,
-          NodeRepairError.NODE_WAS_RESET,
-          CertificateError.CA_FILE_LOST,
-          CertificateError.CERTIFICATE_FILE_DAMAGED,
-          CertificateError.MASTER_KEYS_DIFFER,
-          NetworkError.DNS_SCALED_TO_ZERO,
-          OutcomeError.FILE_SYSTEM_READ_ONLY);
 
   /**
    * These may pass by themselves. Failing backups and the user's own workloads are not included.
@@ -95,7 +79,7 @@ final class FinalCheck {
 
   /** Whether {@code problem} means that one of the cluster's own components is broken. */
   static boolean concerns(ClusterSpec spec, Problem problem) {
-    return DAMAGE.contains(problem.code())
+    return LastingProblems.DAMAGE.contains(problem.code())
         || (FAILURES.contains(problem.code()) && !belongsToUser(spec, problem));
   }
 
@@ -116,7 +100,8 @@ final class FinalCheck {
                 return Wait.done();
               }
               String first = ClusterHealth.line(broken.getFirst());
-              return broken.stream().anyMatch(problem -> DAMAGE.contains(problem.code()))
+              return broken.stream()
+                      .anyMatch(problem -> LastingProblems.DAMAGE.contains(problem.code()))
                   ? Wait.hopeless(first)
                   : Wait.pending(first);
             })
@@ -133,6 +118,16 @@ final class FinalCheck {
         .toList();
   }
 
+  /** The problems of the node controllers, if too few of them work for a failover. */
+  static List<Problem> failedControllers(ClusterSpec spec, List<Problem> problems) {
+    List<Problem> failing =
+        problems.stream()
+            .filter(problem -> problem.code() == FailoverError.NODE_CONTROLLER_FAILING)
+            .toList();
+    long working = spec.masters().size() - failing.stream().map(Problem::where).distinct().count();
+    return working < Quorum.of(spec.masters().size()) ? failing : List.of();
+  }
+
   /** The root causes of the broken components. */
   static List<Problem> broken(ShowStatus.Look look, Instant now) {
     ClusterStatus status = look.status();
@@ -141,12 +136,14 @@ final class FinalCheck {
     boolean awaitsUser =
         NodeStartup.blocksPods(status.spec(), look.facts())
             || MissingNetwork.problem(status.spec(), look.facts()).isPresent();
+    List<Problem> failover = failedControllers(status.spec(), status.problems());
     return status.problems().stream()
         .filter(problem ->
             problem.isError()
-                ? DAMAGE.contains(problem.code())
+                ? LastingProblems.DAMAGE.contains(problem.code())
                     || (concerns(status.spec(), problem) && !awaitsUser)
-                : LastingProblems.isLastingOutage(status, problem, now)
+                : failover.contains(problem)
+                    || LastingProblems.isLastingOutage(status, problem, now)
                     || status.causes().outage(problem).filter(Outage::isOwnCrash).isPresent())
         .map(problem -> status.causes().of(problem).orElse(problem))
         .distinct()

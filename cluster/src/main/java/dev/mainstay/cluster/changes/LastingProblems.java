@@ -7,6 +7,7 @@ import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.hosts.HostError;
+import dev.mainstay.cluster.network.NetworkError;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.objects.ObjectError;
 import dev.mainstay.cluster.plan.PlanError;
@@ -24,16 +25,22 @@ import java.util.regex.Pattern;
 
 /** Finds the problems that no amount of waiting solves. If that is uncertain, a plan may wait. */
 final class LastingProblems {
-  private static final Set<ErrorCode> NEED_A_PERSON =
+  /** Damage to the cluster's own components, which stays until somebody changes something. */
+  static final Set<ErrorCode> DAMAGE =
       Set.of(
-          CertificateError.MASTER_KEYS_DIFFER,
-          NodeRepairError.NODE_FILE_LOST,
-          NodeRepairError.NODE_WAS_RESET,
+          ObjectError.ADMIN_ACCESS_LOST,
           ObjectError.OBJECT_DAMAGED,
-          HostError.DISK_FULL,
-          HostError.ETCD_DATA_CORRUPT,
-          HostError.ETCD_DATA_LOST,
+          NodeRepairError.NODE_FILE_LOST,
+          NodeRepairError.NODE_REGISTERED_AGAIN,
+          NodeRepairError.NODE_WAS_RESET,
+          CertificateError.CA_FILE_LOST,
+          CertificateError.CERTIFICATE_FILE_DAMAGED,
+          CertificateError.MASTER_KEYS_DIFFER,
+          NetworkError.DNS_SCALED_TO_ZERO,
           OutcomeError.FILE_SYSTEM_READ_ONLY);
+
+  private static final Set<ErrorCode> DISK_PROBLEMS =
+      Set.of(HostError.DISK_FULL, HostError.ETCD_DATA_CORRUPT, HostError.ETCD_DATA_LOST);
 
   private static final Set<ErrorCode> CRASHES =
       Set.of(StatusError.COREDNS_CRASHING, OutcomeError.SYSTEM_POD_FAILING);
@@ -63,7 +70,8 @@ final class LastingProblems {
     return status.problems().stream()
         .filter(problem -> problem.isError() && status.causes().of(problem).isEmpty())
         .filter(problem ->
-            NEED_A_PERSON.contains(problem.code())
+            DAMAGE.contains(problem.code())
+                || DISK_PROBLEMS.contains(problem.code())
                 || (CRASHES.contains(problem.code())
                     && CONFIGURATION.matcher(problem.what()).find())
                 || isLastingOutage(status, problem, now))

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.causes.Causes;
 import dev.mainstay.cluster.causes.Outage;
 import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
+import dev.mainstay.cluster.failover.FailoverError;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.logs.Component;
 import dev.mainstay.cluster.status.ClusterStatus;
@@ -83,5 +84,14 @@ final class FinalCheckTest {
             "1",
             Optional.of(log));
     assertThat(broken(new Causes(Map.of(), Map.of(down, outage)), down)).hasSize(causes);
+  }
+
+  @Test
+  void nodeControllersFailAnApplyOnlyIfNoMajorityWorks() {
+    Problem m1 = Problem.warning(FailoverError.NODE_CONTROLLER_FAILING, "m1", "has no report", "");
+    Problem m2 = Problem.warning(FailoverError.NODE_CONTROLLER_FAILING, "m2", "has no report", "");
+    assertThat(broken(Causes.NONE, m1)).containsExactly(m1);
+    assertThat(FinalCheck.failedControllers(Fixture.spec(3, 0), List.of(m1, m1))).isEmpty();
+    assertThat(FinalCheck.failedControllers(Fixture.spec(3, 0), List.of(m1, m2))).hasSize(2);
   }
 }
