@@ -28,11 +28,12 @@ public record ConfigValues(String key, Map<String, String> values) {
 
   /**
    * Those of a component's {@code settings} that kubeadm stores literally. It replaces zero with a
-   * default, and rewrites durations and quantities.
+   * default, rewrites durations and quantities, and always turns on the rotation of certificates.
    */
   public static ConfigValues ofSettings(String key, Map<String, Object> settings) {
     Map<String, String> values = new TreeMap<>();
     collect(JsonPointer.empty(), settings, values);
+    values.remove("/rotateCertificates");
     return new ConfigValues(key, values);
   }
 

@@ -38,7 +38,7 @@ public final class ObjectHealth {
     }
     return group.required(spec, facts, live).stream()
         .flatMap(wanted -> Defect.of(wanted, live.to(LiveObject.read(wanted))).stream())
-        .filter(defect -> spec.adopt().isEmpty() || defect.isLost())
+        .filter(defect -> !facts.isAdopted(spec) || defect.isLost())
         .toList();
   }
 

@@ -19,6 +19,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -44,31 +45,39 @@ record RestoreObjects(ObjectGroup group, List<KubeObject> objects, Optional<Kube
       return false;
     }
     List<KubeObject> lost = found.stream().filter(Defect::isLost).map(Defect::wanted).toList();
-    Map<ObjectId, KubeObject> complete = new HashMap<>();
+    // A recreated workload must find its other objects repaired.
+    repair(api, found.stream().filter(defect -> !defect.isLost()).toList());
+    Predicate<Defect> counts =
+        defect ->
+            defect.isLost()
+                || !lost.contains(defect.wanted())
+                || !context.facts().isAdopted(context.spec());
     if (!lost.isEmpty()) {
-      group.generate(context, lost).forEach(object -> complete.put(object.id(), object));
+      Map<ObjectId, KubeObject> generated = new HashMap<>();
+      group.generate(context, lost).forEach(object -> generated.put(object.id(), object));
+      List<KubeObject> complete =
+          lost.stream().flatMap(object -> Stream.ofNullable(generated.get(object.id()))).toList();
+      repair(api, defects(api, complete));
+      // A ConfigMap that had lost one key may have a wrong value in another.
+      repair(api, defects(api, lost).stream().filter(counts.and(one -> !one.isLost())).toList());
     }
-    List<KubeObject> wanted =
-        found.stream()
-            .flatMap(defect ->
-                Stream.ofNullable(
-                    defect.isLost() ? complete.get(defect.wanted().id()) : defect.wanted()))
-            .toList();
-    List<ApiRequest> requests = new ArrayList<>();
-    for (Defect defect : defects(api, wanted)) {
-      requireFreeAddress(api, defect.wanted());
-      requests.addAll(defect.requests());
-    }
-    restarted.ifPresent(
-        workload -> requests.add(restart(workload, context.observe().clock().instant())));
-    api.change(requests);
-    List<Defect> left = defects(api, objects);
+    api.change(
+        restarted.map(workload -> restart(workload, context.observe().clock().instant())).stream()
+            .toList());
+    List<Defect> left = defects(api, objects).stream().filter(counts).toList();
     if (!left.isEmpty()) {
       throw notRestored(
           ObjectHealth.describe(left),
           "Check whether an admission webhook or a controller changes these objects");
     }
     return true;
+  }
+
+  private void repair(KubeClient api, List<Defect> defects) throws InterruptedException {
+    for (Defect defect : defects) {
+      requireFreeAddress(api, defect.wanted());
+    }
+    api.change(defects.stream().flatMap(defect -> defect.requests().stream()).toList());
   }
 
   private List<Defect> afterDeletions(StepContext context, KubeClient api, Progress progress)

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.observe;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.NodeIdentity;
@@ -350,6 +351,13 @@ public record ClusterFacts(
         .flatMap(host -> host.identity().stream())
         .map(NodeIdentity::clusterId)
         .findFirst();
+  }
+
+  /**
+   * Whether somebody else created the cluster. Its file may no longer have the key {@code adopt}.
+   */
+  public boolean isAdopted(ClusterSpec spec) {
+    return spec.adopt().isPresent() || clusterId().filter(ClusterIds::isAdopted).isPresent();
   }
 
   /** The master that makes the cluster, or made it, or stands for it. */

@@ -5,15 +5,19 @@ import static dev.mainstay.cluster.fixture.Plans.step;
 import static dev.mainstay.cluster.fixture.Plans.waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.Features;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.LiveSnapshot;
 import dev.mainstay.cluster.fixture.Plans;
+import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.NodeRuntime;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.repair.LostFiles;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
+import dev.mainstay.cluster.objects.ObjectHealth;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
@@ -259,5 +263,29 @@ final class PlannerDamageTest extends PlannerCase {
     assertThat(step(plan(), "cluster/objects/flannel").what())
         .contains(
             "restart its pods", "sets Network to \"10.1.0.0/16\" instead of \"10.244.0.0/16\"");
+  }
+
+  @Test
+  void theSelectorOfTheDnsServiceStaysWhileCoreDnsIsTurnedOff() {
+    live.edit("services/kube-dns", dns -> dns.withObject("/spec/selector").put("k8s-app", "own"))
+        .withoutEndpoints(SPEC);
+    assertThat(step(plan(), "cluster/objects/coredns").what()).contains("selector");
+    live.edit("deployments/coredns", dns -> dns.withObject("/spec").put("replicas", 0));
+    assertThat(ids(plan())).doesNotContain("cluster/objects/coredns");
+  }
+
+  @Test
+  void anAdoptedClusterKeepsItsEditsWithoutTheKeyAdopt() {
+    live.fail("node-autoapprove-certificate-rotation", 404)
+        .edit("clusterroles/flannel", role -> role.remove("rules"));
+    assertThat(ids(plan())).contains("cluster/objects/kubeadm", "cluster/objects/flannel");
+    String id = ClusterIds.ofAdopted("sha256:0");
+    for (FakeHost host : hosts.values()) {
+      host.identity =
+          host.identity.map(
+              old -> new NodeIdentity(id, old.cluster(), old.node(), old.role(), old.machineId()));
+    }
+    assertThat(Features.objects(SPEC))
+        .allSatisfy(group -> assertThat(ObjectHealth.problems(group, SPEC, facts())).isEmpty());
   }
 }

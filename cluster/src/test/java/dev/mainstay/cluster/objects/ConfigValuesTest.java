@@ -66,4 +66,10 @@ final class ConfigValuesTest {
     assertThat(restore(document)).isEmpty();
     assertThat(live.at("/data/config").asString()).isEqualTo(document);
   }
+
+  @Test
+  void aValueThatKubeadmOverridesIsNotRequired() {
+    assertThat(ConfigValues.ofSettings("kubelet", Map.of("rotateCertificates", false)).values())
+        .isEmpty();
+  }
 }

@@ -23,6 +23,8 @@ final class DnsObjects implements ObjectGroup {
 
   private static final List<KubeObject> OBJECTS =
       LiveObject.declaredIn(Scripts.resource("network/dns/objects.yaml"));
+  private static final ApiRequest DEPLOYMENT =
+      LiveObject.read(LiveObject.workloadOf(OBJECTS).orElseThrow());
   private static final ApiRequest ENDPOINTS =
       ApiRequest.get("/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices")
           .with("labelSelector", "kubernetes.io/service-name=kube-dns");
@@ -55,7 +57,7 @@ final class DnsObjects implements ObjectGroup {
   @Override
   public List<KubeObject> required(ClusterSpec spec, ClusterFacts facts, ApiResponses live) {
     boolean isForeign =
-        live.object(LiveObject.read(LiveObject.workloadOf(OBJECTS).orElseThrow()))
+        live.object(DEPLOYMENT)
             .filter(
                 deployment -> deployment.at("/metadata/labels").has("app.kubernetes.io/managed-by"))
             .isPresent();
@@ -75,7 +77,10 @@ final class DnsObjects implements ObjectGroup {
     if (addressOfKubelets(facts).equals(Optional.of(address))) {
       tree.withObjectProperty("spec").put("clusterIP", address);
     }
-    if (!selectsNothing(live)) {
+    // A user who has turned CoreDNS off needs their own selector again when their pods return.
+    boolean isOff =
+        live.object(DEPLOYMENT).filter(dns -> dns.at("/spec/replicas").asInt(1) == 0).isPresent();
+    if (isOff || !selectsNothing(live)) {
       tree.withObjectProperty("spec").remove("selector");
     }
     return declared.with(tree);

@@ -50,7 +50,7 @@ public record LostFiles(NodeSpec node, List<String> restorable, List<String> oth
                     // The owner of an adopted node may set the flags elsewhere, and its address is
                     // recorded only when it moves.
                     .filter(file ->
-                        spec.adopt().isEmpty()
+                        !facts.isAdopted(spec)
                             || !Set.of(NodeSetup.KUBELET_FLAGS, NodeSetup.ADDRESS).contains(file))
                     .sorted()
                     .map(file -> Map.entry(isRestorable(spec, facts, host, file), file)))

@@ -72,7 +72,7 @@ public final class KubeadmObjects implements ObjectGroup {
     boolean joins = !facts.hostsOf(spec.nodes()).allMatch(HostFacts::isProvisioned);
     Predicate<String> isNeeded =
         name ->
-            spec.adopt().isEmpty()
+            !facts.isAdopted(spec)
                 || name.matches("kube(adm|let)-config")
                 || (joins && !name.equals(KUBELET_CLIENT) && !name.equals(ROTATION));
     boolean isStored =
