@@ -204,6 +204,7 @@ final class NodeScriptsIT extends ScriptSandbox {
         cat > /usr/local/bin/kubectl <<'EOF'
         #!/bin/bash
         echo "kubectl $*" >> /run/calls
+        [[ $* != */readyz ]] || exec echo ok
         [ "$(grep -c can-i /run/calls)" -lt 3 ] && echo no || echo yes
         EOF
         cat > /usr/local/bin/kubeadm <<'EOF'

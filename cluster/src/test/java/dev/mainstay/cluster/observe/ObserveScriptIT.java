@@ -537,9 +537,14 @@ final class ObserveScriptIT extends ScriptSandbox {
         EOF
         chmod 755 /usr/local/bin/ss
         for port in 7444 6443; do listen 127.0.9.1:$port reset; listen 127.0.9.2:$port reset; done
+        # As on a busy host, each connection seems to take 20 ms.
+        cat > /run/busy <<'EOF'
+        set -T
+        trap '[[ $BASH_COMMAND != "exec 7"* ]] || sleep 0.02' DEBUG
+        EOF
         # on a busy machine the second that the script waits may be too short
         for try in 1 2 3 4 5; do
-          %s 0 127.0.9.1 127.0.9.2 > /run/said
+          BASH_ENV=/run/busy %s 0 127.0.9.1 127.0.9.2 > /run/said
           ! grep -q '^round-trip ' /run/said || break
         done
         grep -E '^(master-asked|round-trip) ' /run/said | sort
