@@ -263,13 +263,15 @@ final class RepairsE2E {
   @Test
   @Order(13)
   void twoMastersThatLostEtcdsData() {
-    for (String master : List.of("m1", "m3")) {
+    List<String> damaged = List.of("m1", "m3");
+    // An empty member can sometimes catch up by itself, so these stay stopped until the recovery.
+    for (String master : damaged) {
       CLUSTER.on(
           master,
-          "systemctl stop kubelet; %s; rm -r /var/lib/etcd/member; systemctl start kubelet"
-              .formatted(STOP.formatted("etcd")));
+          "systemctl stop kubelet; %s; rm -r /var/lib/etcd/member".formatted(STOP.formatted("etcd")));
     }
     Result recovery = CLUSTER.succeeds("etcd", "recover", "--yes");
+    damaged.forEach(master -> CLUSTER.on(master, "systemctl start kubelet"));
     assertThat(recovery.out() + recovery.err())
         .contains("to join the other masters again")
         .doesNotContain("host keys");
