@@ -5,11 +5,14 @@ print_kubeconfig() { echo "$(< /etc/kubernetes/admin.conf)"; }
 # Changes into a new directory with curl's file "config". $1: the timeout of each request in seconds. With $2, the response to request N
 # is stored in the file N.
 configure_curl() {
-  local data
+  local word field=''
   work=$(mktemp -d /run/mainstay/requests.XXXXXX)
   trap 'rm -rf "$input" "$work"' EXIT
   cd "$work" || exit
-  sed -n 's/^ *client-\(certificate\|key\)-data: //p' < <(print_kubeconfig) | while read -r data; do base64 -d <<< "$data"; done > client
+  for word in $(print_kubeconfig); do
+    case $field in client-certificate-data: | client-key-data:) base64 -d <<< "$word" ;; esac
+    field=$word
+  done > client
   # With curl's own user agent, the API server would indent its JSON.
   awk -F '\t' -v timeout="$1" -v files="${2:-}" 'NF == 4 {
     if (count++) print "next"

@@ -24,7 +24,8 @@ exec 4< <(members=$(etcdctl_here member list --command-timeout 5s -w json 2> /de
 # This fails if a member is down, but still reports the others.
 exec 5< <(echo "etcd-status $(etcdctl_here endpoint status --cluster --command-timeout 3s -w json 2> /dev/null | base64 -w0)")
 # The list of Nodes grows with the cluster, and so does /etc/hosts.
-fetch_responses $((5 + $(wc -l < /etc/hosts) / 250)) 2> /dev/null
+mapfile hosts < /etc/hosts
+fetch_responses $((5 + ${#hosts[@]} / 250)) 2> /dev/null
 dns=/dev/null
 while read -r number status error; do
   [ "${error:-0}" = 0 ] || status=000

@@ -3,7 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/repair/setup nodes/shutdown/state package-state private-files reboot-required hosts/containerd/drop-ins encryption/keys network/firewall/table
+# Needs: checks/hosts/backends failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/repair/setup nodes/shutdown/state package-state private-files reboot-required hosts/containerd/drop-ins encryption/keys network/firewall/table
 set +e
 stop_on_failed_reads
 patience=$1
@@ -17,6 +17,12 @@ say_line() {
   local line=''
   { read -r line < "$2"; } 2> /dev/null
   say "$1" "$line"
+}
+# Prints "$1 SHA256 FILE" for each of the other arguments.
+say_digests() {
+  local lines
+  [ $# = 1 ] || lines=$(sha256sum "${@:2}")
+  [ -z "${lines:-}" ] || { lines=${lines//$'\n'/$'\n'$1 }; echo "$1 ${lines//  \// /}"; }
 }
 content() { [ -f "$2" ] && { printf '%s ' "$1"; base64 -w0 "$2"; echo; }; }
 # Sets $value to the rest of the first line of file $2 that starts with the regular expression $1. Use it only for files whose
@@ -67,7 +73,7 @@ paths=() masters=() pods=ipv4,ipv6 blocks=''
 for argument in "$@"; do
   case $argument in pods=*) pods=${argument#*=} ;; blocks=*) blocks=${argument#*=} ;; /*) paths+=("$argument") ;; *) masters+=("$argument") ;; esac
 done
-mapfile -t -O ${#paths[@]} paths < <(registry_mirrors; prepared_files; compgen -G '/etc/mainstay/registries/*')
+mapfile -t -O ${#paths[@]} paths < <([ ! -d /etc/containerd/certs.d ] || registry_mirrors; prepared_files; compgen -G '/etc/mainstay/registries/*')
 # A member that kubelet starts without its data begins a new log, and ends when the leader counts on what it had
 etcd_lost_its_data() {
   [ -f /etc/kubernetes/manifests/etcd.yaml ] || return 1
@@ -122,7 +128,9 @@ if [ -f $resolved ] && [ "$count" = 0 ] && { systemctl is-active -q systemd-reso
 fi
 say resolv-conf $resolv_conf
 say nameservers "$count"
-awk '$1 == "nameserver" && $2 ~ /^(127\.|::1$)/ {print "loopback-nameserver " $2; exit}' $resolv_conf 2> /dev/null
+[ ! -f $resolv_conf ] || while read -r key value _ || [ -n "$key" ]; do
+  [[ "$key $value" != 'nameserver 127.'* && "$key $value" != 'nameserver ::1' ]] || { say loopback-nameserver "$value"; break; }
+done < $resolv_conf
 find -L /etc/hosts ! -perm -o=r -printf 'hosts-unreadable 1\n' 2> /dev/null
 for parameter in net.ipv4.ip_forward net.bridge.bridge-nf-call-iptables net.ipv6.conf.all.forwarding net.bridge.bridge-nf-call-ip6tables; do
   value=missing
@@ -222,11 +230,14 @@ fi
 # few processes: on a host under load each start of one counts
 regular=()
 for file in "${paths[@]}"; do [ ! -f "$file" ] || regular+=("$file"); done
-[ ${#regular[@]} = 0 ] || sha256sum "${regular[@]}" | sed 's/^\([0-9a-f]*\)  /file \1 /'
+say_digests file "${regular[@]}"
 stat -L -c 'mode %a %n' "${paths[@]}" 2>/dev/null
-systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair,virtual-ip,api-failover,node-failover,shutdown,firewall}.service systemd-networkd.service NetworkManager.service |
-  awk -F= '/^Id=/ {id = $2; sub(/\.service$/, "", id)} /^ActiveState=/ {active = $2} /^UnitFileState=/ {print "unit " id " " active " " $2}'
-[ "${PIPESTATUS[0]}" = 0 ] || [ ! -d /run/systemd/system ] || die "systemd does not report the state of its units"
+units=$(systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-proxy.service mainstay-apiserver-watch.service mainstay-etcd-watch.service mainstay-{etcd-backup,renewal,defrag,metrics}.timer mainstay-{mtu,repair,virtual-ip,api-failover,node-failover,shutdown,firewall}.service systemd-networkd.service NetworkManager.service) ||
+  [ ! -d /run/systemd/system ] || die "systemd does not report the state of its units"
+id='' active=''
+for value in $units; do
+  case $value in Id=*) id=${value#*=} ;; ActiveState=*) active=${value#*=} ;; UnitFileState=*) say unit "${id%.service} $active ${value#*=}" ;; esac
+done
 
 report_preparation
 report_shutdown
@@ -238,7 +249,9 @@ dpkg_was_interrupted && say hazard "dpkg-interrupted -"
 
 # what Mainstay put here and is still as it was put
 if [ -f /var/lib/mainstay/installed ]; then
-  cut -d' ' -f4 /var/lib/mainstay/installed | xargs -r stat -c '%s %Y %n' 2>/dev/null |
+  files=()
+  while read -r _ _ _ file; do files+=("$file"); done < /var/lib/mainstay/installed
+  stat -c '%s %Y %n' "${files[@]}" 2>/dev/null |
     awk 'NR == FNR {is[$0] = 1; next} ($2 " " $3 " " $4) in is {print "artifact " $1}' - /var/lib/mainstay/installed
 fi
 if [ -f /var/lib/mainstay/imported ] && [ -S /run/containerd/containerd.sock ]; then
@@ -359,10 +372,9 @@ if [ -d /var/lib/etcd/member ] && mounted=/proc/${static_processes[etcd]:-}/root
   block='/^# BEGIN mainstay /,/^# END mainstay /{/^#/!p}'
   [ "$(sed -n "$block" "$mounted")" = "$(sed -n "$block" /etc/hosts)" ] || say etcd-sees-other-hosts 1
 fi
-if [ -S /run/mainstay-proxy/admin.sock ] && command -v socat > /dev/null; then
-  timeout 5 socat -t 5 - UNIX-CONNECT:/run/mainstay-proxy/admin.sock <<< 'show servers state masters' |
-    awk '$2 == "masters" && $4 !~ /^last-/ {print "backend " $4 " " $5 ":" $19}'
-fi
+while read -ra words; do
+  [[ ${words[1]:-} != masters || ${words[3]:-} = last-* ]] || say backend "${words[3]:-} ${words[4]:-}:${words[18]:-}"
+done < <(ask_proxy 'show servers state masters')
 fingerprints
 ! setting '# round trip class: ' /etc/mainstay/haproxy.cfg || say round-trip-class "${value% ms}"
 for master in "${masters[@]}"; do say master-asked "$master"; done

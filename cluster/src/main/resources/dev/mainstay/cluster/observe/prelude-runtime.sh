@@ -27,9 +27,11 @@ running_components() {
 # Prints "missing-image IMAGE" for each image that containerd does not have and that the control plane, or the rollback of an interrupted
 # upgrade, needs. $1: containerd's images.
 missing_images() {
+  local image
   [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] || return 0
-  manifest_images /etc/kubernetes/manifests/{etcd,kube-{apiserver,controller-manager,scheduler}}.yaml /var/lib/mainstay/upgrade/old/{etcd,kube-*}.yaml |
-    grep -vxF "$1" | sed 's/^/missing-image /'
+  for image in $(manifest_images /etc/kubernetes/manifests/{etcd,kube-{apiserver,controller-manager,scheduler}}.yaml /var/lib/mainstay/upgrade/old/{etcd,kube-*}.yaml); do
+    [[ $'\n'$1$'\n' = *$'\n'"$image"$'\n'* ]] || echo "missing-image $image"
+  done
 }
 # Prints "link-mtu BYTES" for the interface that carries flannel's traffic.
 link_mtu() {

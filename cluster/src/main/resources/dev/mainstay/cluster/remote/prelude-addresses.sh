@@ -3,7 +3,10 @@
 connections() { ss -Htn state connected exclude time-wait "$1" | awk '{print $(NF - 1), $NF}'; }
 # Whether address $1 is one of this host's own.
 is_local() { local_addresses | grep -qxF "$1"; }
-local_addresses() { ip -o address show | awk '{print $4}' | cut -d/ -f1; }
+local_addresses() {
+  local address
+  ip -o address show | while read -r _ _ _ address _; do echo "${address%/*}"; done
+}
 # Whether the API lists $2 as an address of node $1. $3: the kubectl to use.
 has_node_address() {
   local all

@@ -1,2 +1,2 @@
 # Reads static pod manifests.
-manifest_images() { sed -n 's/^ *\(- \)\{0,1\}image: *//p' "$@" 2> /dev/null | tr -d "\"'" || true; }
+manifest_images() { sed -n "s/[\"']//g; "'s/^ *\(- \)\{0,1\}image: *//p' "$@" 2> /dev/null || true; }

@@ -1,21 +1,27 @@
 # Measures the largest IP packet that reaches another host. A path that drops large packets without an ICMP error passes every small
 # probe, and then stalls TLS handshakes and transfers.
-# Whether an IP packet of $3 bytes reaches address $2 within a second. $1: "udp" for the echo of listen.sh, or "tcp" for kube-proxy's
-# health port, which responds once it has the whole request. $patience, if set, is the time to wait for the response.
-# Prints "connected" on file descriptor 3, if that is open, once a connection is established.
-packet_passes() {
-  local payload=$(($3 - 28)) port=8472 padding
+# Sends an IP packet of $3 bytes to address $2, and succeeds if it gets a response. $1: "udp" for the echo of listen.sh, or "tcp" for
+# kube-proxy's health port, which responds once it has the whole request. $patience, if set, is the time to wait for the response.
+# Prints "connected $2" once a connection is established.
+send_packet() {
+  local payload=$(($3 - 28)) port=8472 padding timestamps
   case $2 in *:*) payload=$((payload - 20)) ;; esac
   if [ "$1" = tcp ]; then
     port=10256 payload=$((payload - 12))
-    [ "$(< /proc/sys/net/ipv4/tcp_timestamps)" = 0 ] || payload=$((payload - 12))
+    read -r timestamps < /proc/sys/net/ipv4/tcp_timestamps
+    [ "$timestamps" = 0 ] || payload=$((payload - 12))
   fi
-  printf -v padding '%*s' $((payload - 32)) ''
+  printf -v padding '%0*d' $((payload - 32)) 0
+  exec 7<> "/dev/$1/$2/$port" || return
+  echo "connected $2"
   # dd writes it in one piece, which bash does not.
-  # shellcheck disable=SC2016  # expanded by the inner shell
-  timeout 1 bash -c 'exec 7<> "$1" || exit; echo connected >&3; printf "GET /healthz HTTP/1.0\r\nPad: %s\r\n\r\n" "$3" | dd bs="$2" count=1 iflag=fullblock status=none >&7 && read -r -t "$4" -N 1 _ <&7' \
-    - "/dev/$1/$2/$port" "$payload" "${padding// /x}" "${patience:-1}" 2> /dev/null
+  dd bs="$payload" count=1 iflag=fullblock status=none >&7 <<< $'GET /healthz HTTP/1.0\r\n'"Pad: $padding"$'\r\n\r' &&
+    read -r -t "${patience:-1}" -N 1 _ <&7
 }
+# Runs the commands $1, which may call send_packet, for at most a second. The other arguments are theirs.
+within_a_second() { patience=${patience:-1} timeout 1 bash -c "$(declare -f send_packet); $1" - "${@:2}" 2> /dev/null; }
+# Whether a packet passes within a second. The arguments are those of send_packet.
+packet_passes() { within_a_second 'send_packet "$@"' "$@" > /dev/null; }
 # Prints the size of the largest packet that reaches address $2 by protocol $1, if it is less than $3. Prints nothing if $3 bytes pass,
 # or if not even a small packet does: that is a closed port or a host that is down.
 path_limit() {
@@ -49,8 +55,13 @@ find_tunnel() {
   [ -e /sys/class/net/$tunnel ] || tunnel=flannel-v6.1 family=6 overhead=70
   [ -e /sys/class/net/$tunnel ] && read -r tunnel_mtu < /sys/class/net/$tunnel/mtu
 }
-# Prints the tunnel addresses of at most $1 other nodes, chosen at random. Each is the first address of that node's pod network.
-tunnel_peers() { ip -$family route show dev $tunnel 2> /dev/null | sed -n 's|/.* via .*||p' | shuf -n "$1"; }
+# Prints the tunnel addresses of at most $1 other nodes, from a random one on. Each is the first address of that node's pod network.
+tunnel_peers() {
+  local route routes peers=() IFS=$'\n' i
+  routes=$(ip -$family route show dev $tunnel 2> /dev/null) || true
+  for route in $routes; do [[ $route != */*' via '* ]] || peers+=("${route%%/*}"); done
+  for ((i = 0, route = RANDOM; i < $1 && i < ${#peers[@]}; i++)); do echo "${peers[(route + i) % ${#peers[@]}]}"; done
+}
 # Prints "path-limit ADDRESS PASSES EXPECTED" for each of the tunnel addresses $@ that full-size packets do not reach. The sizes include
 # the tunnel's headers.
 tunnel_limits() {
@@ -63,9 +74,11 @@ tunnel_limits() {
 # Prints "stalled-peer ADDRESS" for each of the tunnel addresses $@ that accepts a connection but does not respond to a full-size packet.
 # This takes a second at most, while the search for the size that passes takes several.
 stalled_peers() {
-  local peer
+  local peer said
+  [ $# != 0 ] || return 0
+  # shellcheck disable=SC2016  # expanded by the inner shell
+  said=$(within_a_second 'for peer in "${@:2}"; do { ! send_packet tcp "$peer" "$1" || echo "passed $peer"; } & done; wait' "$tunnel_mtu" "$@"; echo .)
   for peer; do
-    { state=$(packet_passes tcp "$peer" "$tunnel_mtu" 3>&1) || [ -z "$state" ] || echo "stalled-peer $peer"; } &
+    [[ $said != *"connected $peer"$'\n'* || $said = *"passed $peer"$'\n'* ]] || echo "stalled-peer $peer"
   done
-  wait
 }

@@ -27,10 +27,12 @@ if [ -e /etc/mainstay/etcd-bucket.conf ]; then
   awk -v now="$EPOCHSECONDS" '{ if ($2 != "-") $2 = now - $2; print "upload " $0 }' /var/lib/mainstay/etcd-upload 2> /dev/null
 fi
 # as the network's plugins said it when they made each pod's; after a reboot those of old ones lie there still
+results=()
 for result in /var/lib/cni/results/*-eth0; do
   pod=${result%-eth0}
-  [ -d "/run/containerd/io.containerd.runtime.v2.task/k8s.io/${pod##*-}" ] && echo "$result"
-done | xargs -r awk '
+  [ -d "/run/containerd/io.containerd.runtime.v2.task/k8s.io/${pod##*-}" ] && results+=("$result")
+done
+[ ${#results[@]} = 0 ] || awk '
   function after(mark) {text = substr($0, index($0, mark) + length(mark)); sub(/".*/, "", text); return text}
   {
     name = after("\"K8S_POD_NAMESPACE\",\"") "/" after("\"K8S_POD_NAME\",\"")
@@ -39,5 +41,5 @@ done | xargs -r awk '
       sub(/[.:][^.:]*$/, "", range)
       if (!seen[range]++) print "pod " name " " address
     }
-  }'
+  }' "${results[@]}"
 while read -r line; do echo "$line"; done <&9

@@ -1,6 +1,14 @@
+# Queries the local proxy.
+# Prints the response to the command $1, or nothing if the proxy does not respond within five seconds.
+ask_proxy() {
+  [ -S /run/mainstay-proxy/admin.sock ] && command -v socat > /dev/null || return 0
+  socat -T 5 -t 5 - UNIX-CONNECT:/run/mainstay-proxy/admin.sock,connect-timeout=5 <<< "$1"
+}
 # Prints the local proxy's view of each backend: "backend BACKEND SERVER STATE SECONDS". SECONDS is the time since the state changed.
 print_backends() {
-  [ -S /run/mainstay-proxy/admin.sock ] && command -v socat > /dev/null || return 0
-  echo 'show stat' | timeout 5 socat -t 5 - UNIX-CONNECT:/run/mainstay-proxy/admin.sock |
-    awk -F, '$2 != "FRONTEND" && $2 != "BACKEND" && $1 !~ /^(#|nodes$|apiservers$)/ && NF > 23 {print "backend " $1 " " $2 " " $18 " " $24}'
+  local fields
+  while IFS=, read -ra fields; do
+    [[ ${#fields[@]} -le 23 || ${fields[1]} =~ ^(FRONT|BACK)END$ || ${fields[0]} =~ ^(#|nodes$|apiservers$) ]] ||
+      echo "backend ${fields[0]} ${fields[1]} ${fields[17]} ${fields[23]}"
+  done <<< "$(ask_proxy 'show stat')"
 }

@@ -13,11 +13,11 @@ report_read_only() {
 
 # A service mesh, a VPN or a virtual machine adds rules or interfaces. Such a pod says nothing about the pod network.
 has_plain_network() {
-  local rules
-  ! grep -qs . "/proc/$1/net/"ip{,6}_tables_names &&
-    rules=$(nsenter -t "$1" -n nft list tables) && [ -z "$rules" ] &&
-    awk 'FNR > 1 && $1 != "eth0" {other = 1} END {exit other}' "/proc/$1/net/route" &&
-    grep -qs runc "$tasks/$2/shim-binary-path"
+  local rules name text=''
+  for name in "/proc/$1/net/"ip{,6}_tables_names; do ! read -r _ < "$name" || return 1; done
+  { read -r _ && while read -r name _; do [ "$name" = eth0 ] || return; done; } < "/proc/$1/net/route" || return
+  read -r text < "$tasks/$2/shim-binary-path"
+  [[ $text = *runc* ]] && rules=$(nsenter -t "$1" -n nft list tables) && [ -z "$rules" ]
 }
 
 # Reports the oldest pods, which are the least likely to exit during a probe, and those of CoreDNS.
