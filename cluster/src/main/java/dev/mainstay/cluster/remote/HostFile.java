@@ -6,8 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,10 @@ public record HostFile(String path, String mode, String content, Charset charset
   public static final Charset BYTES = StandardCharsets.ISO_8859_1;
 
   private static final String ABSENT = "absent";
+
+  /** Most files are the same on all nodes. */
+  private static final Map<String, String> DIGESTS =
+      Collections.synchronizedMap(new WeakHashMap<>());
 
   public HostFile(String path, String mode, String content) {
     this(path, mode, content, StandardCharsets.UTF_8);
@@ -55,7 +62,9 @@ public record HostFile(String path, String mode, String content, Charset charset
 
   /** Lower-case hexadecimal. */
   public String sha256() {
-    return sha256(bytes());
+    return charset.equals(StandardCharsets.UTF_8)
+        ? DIGESTS.computeIfAbsent(content, HostFile::sha256)
+        : sha256(bytes());
   }
 
   public byte[] bytes() {
