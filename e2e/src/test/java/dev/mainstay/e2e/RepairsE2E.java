@@ -268,7 +268,8 @@ final class RepairsE2E {
     for (String master : damaged) {
       CLUSTER.on(
           master,
-          "systemctl stop kubelet; %s; rm -r /var/lib/etcd/member".formatted(STOP.formatted("etcd")));
+          "systemctl stop kubelet; %s; rm -r /var/lib/etcd/member"
+              .formatted(STOP.formatted("etcd")));
     }
     Result recovery = CLUSTER.succeeds("etcd", "recover", "--yes");
     damaged.forEach(master -> CLUSTER.on(master, "systemctl start kubelet"));
