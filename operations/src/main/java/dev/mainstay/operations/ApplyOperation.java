@@ -392,6 +392,6 @@ public final class ApplyOperation implements Operation {
   }
 
   private static boolean warns(Changes changes, ErrorCode code) {
-    return changes.warnings().stream().anyMatch(warning -> warning.code() == code);
+    return changes.warnings().stream().anyMatch(warning -> warning.code().equals(code));
   }
 }
