@@ -55,7 +55,8 @@ public final class ComponentProblems {
               ? "The nodes' nameserver forwards queries back to CoreDNS. On every node, create a"
                   + " file in resolv.conf format that lists a different nameserver (`nameserver"
                   + " ADDRESS`). Then set `kubelet: {resolvConf: FILE}` in the cluster file."
-              : "Run `kubectl -n kube-system logs -l k8s-app=kube-dns` for details.");
+              : "Run `kubectl -n kube-system logs -l k8s-app=kube-dns` for details. To correct the"
+                  + " Corefile, run `kubectl -n kube-system edit configmap coredns`.");
     }
     return problem;
   }
