@@ -46,13 +46,15 @@ final class ConfigValuesTest {
             "sets strict to true instead of false");
     assertThat(live.at("/data/config").asString())
         .isEqualTo(
-            "limits:\n"
-                + "  pods: 50\n"
-                + "  own: 1\n"
-                + "mode: nftables\n"
-                + "strict: false\n"
-                + "mine: 'no'\n"
-                + "unset: null\n");
+            """
+            limits:
+              pods: 50
+              own: 1
+            mode: nftables
+            strict: false
+            mine: 'no'
+            unset: null
+            """);
   }
 
   @ParameterizedTest
