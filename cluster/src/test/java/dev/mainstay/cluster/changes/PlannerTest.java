@@ -162,13 +162,11 @@ final class PlannerTest extends PlannerCase {
   }
 
   @Test
-  void theWorkersOfANewClusterJoinTogetherWithTheThirdMaster() {
+  void workersWaitForTheFirstFinishedMasterAlone() {
     Plan<Action> plan = found(host("m1"), host("m2"), host("m3"), host("w1"), host("w2"));
     assertThat(step(plan, "workers/join/w1").after())
         .contains("masters/init/m1/finish", "hosts/images/w1");
-    assertThat(waits(plan, "workers/join/w1", "masters/join/m2")).isTrue();
-    assertThat(waits(plan, "workers/join/w1", "masters/join/m2/finish")).isFalse();
-    assertThat(waits(plan, "workers/join/w1", "masters/join/m3")).isFalse();
+    assertThat(waits(plan, "workers/join/w1", "masters/join/m2")).isFalse();
     assertThat(waits(plan, "workers/join/w2", "workers/join/w1")).isFalse();
   }
 

@@ -229,12 +229,6 @@ public final class PlanJoins {
       }
       Set<String> after = new HashSet<>(prepared.apply(worker));
       after.addAll(founded);
-      // In a new cluster, workers would slow down the only master while the others wait for it.
-      joining().stream()
-          .limit(facts.clusterExists() || joining().size() < 2 ? 0 : 1)
-          .map(second -> PlanDraft.id(MASTERS, second))
-          .filter(draft::has)
-          .forEach(after::add);
       if (host.get().stage() != Stage.EMPTY) {
         after = Set.of(cleanUp(WORKERS, worker, after));
       }
