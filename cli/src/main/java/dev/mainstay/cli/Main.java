@@ -26,6 +26,7 @@ import dev.mainstay.cli.commands.autopilot.AutopilotCommand;
 import dev.mainstay.cli.commands.etcd.EtcdCommand;
 import dev.mainstay.cli.commands.playground.PlaygroundCommand;
 import dev.mainstay.cli.commands.serve.ServeCommand;
+import dev.mainstay.cli.commands.volumes.VolumesCommand;
 import dev.mainstay.cli.options.GlobalOptions;
 import dev.mainstay.cli.terminal.CrashLog;
 import dev.mainstay.cli.terminal.ExitCode;
@@ -241,6 +242,7 @@ public final class Main {
     all.put("autopilot", () -> AutopilotCommand.commands(session));
     all.put("certs", () -> CertsCommand.commands(session));
     all.put("etcd", () -> EtcdCommand.commands(session));
+    all.put("volumes", () -> VolumesCommand.commands(session));
     all.put("secrets", () -> SecretsCommand.commands(session));
     all.put("runs", () -> RunsCommand.commands(session));
     all.put("release", () -> new ReleaseCommand(session));

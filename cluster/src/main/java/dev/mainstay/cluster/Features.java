@@ -35,6 +35,8 @@ import dev.mainstay.cluster.spares.SparesFeature;
 import dev.mainstay.cluster.stored.StoredFeature;
 import dev.mainstay.cluster.upkeep.UpkeepFeature;
 import dev.mainstay.cluster.verify.VerifyFeature;
+import dev.mainstay.cluster.volumes.backup.VolumeBackupsFeature;
+import dev.mainstay.cluster.volumes.removal.VolumesFeature;
 import dev.mainstay.model.ClusterSpec;
 import java.util.Comparator;
 import java.util.List;
@@ -45,6 +47,7 @@ public final class Features {
   /** Within a section of a plan, their tasks are planned and shown in this order. */
   public static final List<Feature> ALL =
       List.of(
+          new VolumesFeature(),
           new NodesFeature(),
           new PreparationFeature(),
           new VirtualIpFeature(),
@@ -65,6 +68,7 @@ public final class Features {
           new AddonsFeature(),
           new CloudFeature(),
           new BackupsFeature(),
+          new VolumeBackupsFeature(),
           new UpkeepFeature(),
           new OutcomesFeature(),
           new VerifyFeature(),

@@ -113,7 +113,9 @@ public final class Main {
     FenceNode fence = new FenceNode(api, host, settings);
     long deadline = host.uptime() + 2 * FenceNode.ATTEMPT_MILLIS;
     while (true) {
-      Fencing result = fence.beforeReplacement(name, renewal, deadline);
+      Fencing result =
+          fence.beforeReplacement(
+              name, renewal, deadline, "true".equals(System.getenv("HAS_VOLUMES")));
       if (result != Fencing.WAITING || host.uptime() > deadline) {
         return result;
       }

@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
@@ -40,6 +41,7 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
   private static final String UPDATES_EVERY_OS = "updatesEveryOs";
   private static final String REMOVABLE = "removable";
   private static final String DRAIN_TIMEOUT = "drainTimeout";
+  private static final String VOLUMES = "volumes";
   private static final String ONLY = "only";
 
   /**
@@ -75,7 +77,10 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
                         names(facts, REPLACED), Duration.parse(timeout), names(facts, REBOOTED))
                     .rebooting(Boolean.parseBoolean(facts.get(REBOOT_REQUIRED)))
                     .updatingOs(names(facts, OS_UPDATED))
-                    .updatingEveryOs(Boolean.parseBoolean(facts.get(UPDATES_EVERY_OS))),
+                    .updatingEveryOs(Boolean.parseBoolean(facts.get(UPDATES_EVERY_OS)))
+                    .handlingVolumes(
+                        VolumeHandling.valueOf(
+                            facts.getOrDefault(VOLUMES, VolumeHandling.DEFAULT.name()))),
                 names(facts, REMOVABLE),
                 words(facts, ONLY)));
   }
@@ -96,6 +101,8 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
         joined(removable),
         DRAIN_TIMEOUT,
         options.drainTimeout().toString(),
+        VOLUMES,
+        options.volumes().name(),
         ONLY,
         String.join(" ", only));
   }
@@ -112,6 +119,11 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
                 ? " --update-os"
                 : NodeOptions.text("--update-os", options.osUpdated()))
             + NodeOptions.text("--remove", removable)
+            + switch (options.volumes()) {
+              case DEFAULT -> "";
+              case MOVE -> " --move-volumes";
+              case ABANDON -> " --abandon-volumes";
+            }
             + only.stream().map(phase -> " --only " + phase).collect(Collectors.joining())
             + (timeout.equals(PlanChanges.Wishes.NONE.drainTimeout())
                 ? ""

@@ -9,6 +9,7 @@ import dev.mainstay.bundle.Digests;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.Parts;
 import dev.mainstay.bundle.image.ImageName;
+import dev.mainstay.bundle.tools.DebianPack;
 import dev.mainstay.bundle.tools.HostTools;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.Role;
@@ -104,6 +105,22 @@ final class AddonDraft {
   void addArchive(
       String name, String destination, Architecture architecture, HostTools.Archive archive)
       throws IOException {
+    addArchive(name, destination, Set.of(Role.MASTER), architecture, archive);
+  }
+
+  /** The same for the archive of {@code pack}. */
+  void addArchive(DebianPack pack, Architecture architecture, HostTools.Archive archive)
+      throws IOException {
+    addArchive(pack.name(), pack.directory(), pack.roles(), architecture, archive);
+  }
+
+  private void addArchive(
+      String name,
+      String destination,
+      Set<Role> roles,
+      Architecture architecture,
+      HostTools.Archive archive)
+      throws IOException {
     String file = archive.file().getFileName().toString();
     Files.move(archive.file(), directory.resolve(file));
     add(
@@ -114,7 +131,7 @@ final class AddonDraft {
         Kind.ARCHIVE,
         file,
         destination,
-        Set.of(Role.MASTER));
+        roles);
   }
 
   /** Copies {@code content} into the entry as {@code file}, for the control machine. */

@@ -49,6 +49,11 @@ public interface AddonSupply {
   /** The same with {@code additional} packs, such as Helm for the removal of the last add-on. */
   Bundle extend(Bundle bundle, ClusterSpec spec, Set<Pack> additional) throws InterruptedException;
 
+  /** The archive of {@link Pack#RSYNC}, which only the nodes of a move need. */
+  default Path rsync(Architecture architecture) throws InterruptedException {
+    throw new UnsupportedOperationException("this supply has no rsync");
+  }
+
   /** What the control machine needs to know about a pack. */
   PackContents contents(Pack pack, Architecture architecture) throws InterruptedException;
 

@@ -238,6 +238,12 @@ public final class CachedAddons implements AddonSupply {
   }
 
   @Override
+  public synchronized Path rsync(Architecture architecture) {
+    AddonFiles files = packs.get(Pack.RSYNC, architecture);
+    return files.path(files.artifacts().getFirst());
+  }
+
+  @Override
   public synchronized PackContents contents(Pack pack, Architecture architecture) {
     AddonFiles files = packs.get(pack, architecture);
     Map<String, String> images = new HashMap<>();
@@ -265,6 +271,9 @@ public final class CachedAddons implements AddonSupply {
   public synchronized void prepare(ClusterSpec spec, Architecture architecture, Source source) {
     Set<Pack> used = Pack.usedBy(spec);
     used.forEach(pack -> prepare(pack, architecture, source));
+    if (used.contains(Pack.LOCAL_STORAGE)) {
+      prepare(Pack.RSYNC, architecture, source);
+    }
     if (used.contains(Pack.HELM)) {
       Packs.likeHosts(platform()).ifPresent(here -> prepare(Pack.HELM, here, source));
       helm();

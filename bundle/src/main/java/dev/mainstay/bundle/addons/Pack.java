@@ -8,6 +8,7 @@ import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.file.VolumeBackupKeys;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -38,7 +39,11 @@ public enum Pack {
   /** The Java runtime of the node controller, for masters. */
   JAVA_RUNTIME,
   /** The node controller, for masters. */
-  NODE_CONTROLLER;
+  NODE_CONTROLLER,
+  /** rsync, which a node gets when a volume moves from it or to it. */
+  RSYNC,
+  /** restic, for the backups of volumes. */
+  RESTIC;
 
   /** The packs that fast failover needs. They are the same for fetched and built bundles. */
   public static final List<Pack> FAILOVER = List.of(JAVA_RUNTIME, NODE_CONTROLLER);
@@ -53,7 +58,12 @@ public enum Pack {
 
   /** Present if the pack consists of a Debian package. */
   Optional<DebianPack> debian() {
-    return this == KEEPALIVED ? Optional.of(Keepalived.PACK) : Optional.empty();
+    return switch (this) {
+      case KEEPALIVED -> Optional.of(Keepalived.PACK);
+      case RSYNC -> Optional.of(DebianPack.tool("rsync", "3.4.1"));
+      case RESTIC -> Optional.of(DebianPack.tool("restic", "0.18.0"));
+      default -> Optional.empty();
+    };
   }
 
   /** The version of Cilium's chart. */
@@ -76,6 +86,11 @@ public enum Pack {
     }
     spec.endpoints().virtualIp().ifPresent(_ -> packs.add(KEEPALIVED));
     if (spec.get(FailoverKeys.FAILOVER).isFast()) {
+      packs.addAll(FAILOVER);
+    }
+    if (VolumeBackupKeys.of(spec).isPresent()) {
+      // The backup agent is a part of the node controller's program.
+      packs.add(RESTIC);
       packs.addAll(FAILOVER);
     }
     return packs;

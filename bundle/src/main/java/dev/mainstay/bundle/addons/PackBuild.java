@@ -97,8 +97,7 @@ final class PackBuild {
       default -> {
         DebianPack content = pack.debian().orElseThrow();
         draft.addArchive(
-            content.name(),
-            content.directory(),
+            content,
             architecture,
             draft.parts().run(content.name(), _ -> content.download(debian, architecture, folder)));
       }

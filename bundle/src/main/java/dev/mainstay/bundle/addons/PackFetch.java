@@ -110,8 +110,7 @@ record PackFetch(Upstream upstream, Downloads downloads, AddonDraft draft) {
     AptFirst debian = new AptFirst(upstream, environment, downloads, parts);
     String what = pack.name() + "'s packages";
     draft.addArchive(
-        pack.name(),
-        pack.directory(),
+        pack,
         architecture,
         parts.run(
             pack.name(),

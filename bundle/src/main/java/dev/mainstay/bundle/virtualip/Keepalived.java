@@ -1,7 +1,9 @@
 package dev.mainstay.bundle.virtualip;
 
 import dev.mainstay.bundle.tools.DebianPack;
+import dev.mainstay.model.Role;
 import java.util.Map;
+import java.util.Set;
 
 /** keepalived for the virtual IP. */
 public final class Keepalived {
@@ -13,7 +15,12 @@ public final class Keepalived {
   /** Debian's keepalived exits if the file with its build options is missing. */
   public static final DebianPack PACK =
       new DebianPack(
-          NAME, "1:2.3.3-1", FOLDER, Map.of("etc/keepalived/keepalived.config-opts", "cfg"));
+          NAME,
+          "usr/sbin/" + NAME,
+          "1:2.3.3-1",
+          FOLDER,
+          Set.of(Role.MASTER),
+          Map.of("etc/keepalived/keepalived.config-opts", "cfg"));
 
   private Keepalived() {}
 }

@@ -3,10 +3,16 @@ package dev.mainstay.cli.commands;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
+import dev.mainstay.cli.text.VolumesText;
 import dev.mainstay.cluster.etcd.BackupEtcd;
+import dev.mainstay.cluster.volumes.VolumeError;
+import dev.mainstay.cluster.volumes.backup.VolumeBackups;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.operations.BackupOperation;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.servers.DestroyOperation;
+import dev.mainstay.operations.volumes.VolumeQueries;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -22,8 +28,8 @@ public final class DestroyCommand extends ClusterCommand {
   @Option(
       names = "--backup",
       description =
-          "First save an etcd backup on this machine, and delete nothing if that fails. On a"
-              + " terminal, Mainstay offers this.")
+          "First save an etcd backup on this machine, and back up the volumes to their bucket."
+              + " Delete nothing if that fails. On a terminal, Mainstay offers this.")
   boolean backup;
 
   public DestroyCommand(Session session) {
@@ -35,11 +41,11 @@ public final class DestroyCommand extends ClusterCommand {
     ManagedCluster cluster = options.cluster(session, options.spec(session));
     DestroyOperation destroy = new DestroyOperation(cluster);
     Terminal terminal = session.terminal();
-    if (backup
-        || (!options.yes
-            && terminal.interactive()
-            && cluster.spec().masters().getFirst().hasMachine()
-            && terminal.confirm("Save a last etcd backup on this machine first?"))) {
+    if (VolumeBackupKeys.of(cluster.spec()).isPresent()
+        && wantsBackup(cluster, "Back up the volumes to their bucket first?")) {
+      backUpVolumes(cluster);
+    }
+    if (wantsBackup(cluster, "Save a last etcd backup on this machine first?")) {
       BackupEtcd.Made made =
           new BackupOperation(cluster)
               .create(
@@ -58,5 +64,24 @@ public final class DestroyCommand extends ClusterCommand {
                       + " etcd.backup.recipient."));
     }
     return options.runDestructive(session, cluster, destroy);
+  }
+
+  private boolean wantsBackup(ManagedCluster cluster, String question) {
+    return backup
+        || (!options.yes
+            && session.terminal().interactive()
+            && cluster.spec().masters().getFirst().hasMachine()
+            && session.terminal().confirm(question));
+  }
+
+  private void backUpVolumes(ManagedCluster cluster) throws InterruptedException {
+    VolumeBackups.Result made = new VolumeQueries(cluster).backUp(List.of());
+    session.terminal().tell(VolumesText.table(made));
+    if (!made.problems().isEmpty()) {
+      throw new Failure.Failed(
+          VolumeError.VOLUME_BACKUP_FAILED,
+          "nothing was deleted, because not all volumes were backed up",
+          "Fix the cause, or run the command without a backup.");
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.cli.options;
 
 import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.operations.ApplyRequest;
@@ -59,6 +60,20 @@ public final class ApplyOptions {
   String drainTimeout = "5m";
 
   @Option(
+      names = "--move-volumes",
+      description =
+          "Move the volumes of the add-on local-storage to other nodes before a listed node is"
+              + " removed or replaced. For a node of a group, this is the default.")
+  boolean moveVolumes;
+
+  @Option(
+      names = "--abandon-volumes",
+      description =
+          "Neither move nor restore the volumes of the nodes that are removed or replaced. A"
+              + " deleted server takes them with it.")
+  boolean abandonVolumes;
+
+  @Option(
       names = "--only",
       paramLabel = "PHASE",
       description =
@@ -73,6 +88,9 @@ public final class ApplyOptions {
    * @throws Failure.Usage if a value is invalid
    */
   public ApplyRequest request(List<String> remove) {
+    if (moveVolumes && abandonVolumes) {
+      throw Usage.conflict("--move-volumes", "--abandon-volumes");
+    }
     Duration timeout =
         GoDuration.parse(drainTimeout)
             .filter(Duration::isPositive)
@@ -85,6 +103,10 @@ public final class ApplyOptions {
                 NodeOptions.parse("--replace", replace),
                 timeout,
                 NodeOptions.parse("--reboot", reboot))
+            .handlingVolumes(
+                moveVolumes
+                    ? VolumeHandling.MOVE
+                    : abandonVolumes ? VolumeHandling.ABANDON : VolumeHandling.DEFAULT)
             .rebooting(rebootRequired)
             .updatingEveryOs(updateOs.contains(EVERY_NODE))
             .updatingOs(

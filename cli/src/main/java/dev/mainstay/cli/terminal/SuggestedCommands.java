@@ -37,7 +37,8 @@ public record SuggestedCommands(String program, String file) {
           "secrets",
           "status",
           "support-bundle",
-          "verify");
+          "verify",
+          "volumes");
 
   /** For a command line with these {@code arguments}. */
   public static SuggestedCommands of(@Nullable String program, List<String> arguments) {

@@ -70,7 +70,7 @@ public final class AddonsFeature implements Feature {
   public List<Problem> review(Hosts hosts, PlanInput input, Plan<Action> plan)
       throws InterruptedException {
     ClusterState cluster = input.cluster();
-    return new FindLocalVolumes(hosts).find(cluster.spec(), cluster.facts());
+    return new FindLocalVolumes(hosts).find(cluster.spec(), cluster.facts(), plan);
   }
 
   @Override

@@ -6,7 +6,12 @@ import dev.mainstay.cluster.nodes.data.LocalVolumes;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.volumes.VolumeAction;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Step;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -17,8 +22,11 @@ import java.util.stream.Stream;
 
 /** Finds the PersistentVolumes whose data is on a machine that leaves the cluster. */
 public record FindLocalVolumes(Hosts hosts) {
-  /** One warning for each removed or replaced node that has such volumes. */
-  public List<Problem> find(ClusterSpec spec, ClusterFacts facts) {
+  /**
+   * One warning for each removed or replaced node that has such volumes, unless {@code plan} saves
+   * them.
+   */
+  public List<Problem> find(ClusterSpec spec, ClusterFacts facts, Plan<Action> plan) {
     List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
     if (facts.removals().isEmpty() || masters.isEmpty()) {
       return List.of();
@@ -27,6 +35,14 @@ public record FindLocalVolumes(Hosts hosts) {
         LocalVolumes.byNode(
             new ApiLists(
                 "the volumes on the nodes to be removed", new RemoteScripts(hosts), masters));
+    for (Step<Action> step : plan.steps()) {
+      if (step.action() instanceof VolumeAction action) {
+        action
+            .claims()
+            .forEach(claim -> byNode.values().forEach(volumes -> volumes.remove(claim.toString())));
+      }
+    }
+    byNode.values().removeIf(List::isEmpty);
     return facts.removals().stream()
         .flatMap(removal ->
             Stream.ofNullable(byNode.get(spec.kubernetesName(removal.node()).value()))
@@ -50,7 +66,10 @@ public record FindLocalVolumes(Hosts hosts) {
             : removal.cause() == NodeRemoval.Cause.REBUILT
                     || removal.cause() == NodeRemoval.Cause.ROLE_CHANGED
                 ? "Their pods cannot run until the node is back. Mainstay does not delete the data."
-                : "Copy the data that you need first. Mainstay does not move it, so pods that use"
-                    + " these volumes will stay Pending or start with empty directories.");
+                : "Pods that use these volumes will stay Pending or start with empty directories. "
+                    + (removal.serves() && spec.has(BuiltInAddon.LOCAL_STORAGE)
+                        ? "To move the volumes of the add-on local-storage first, add"
+                            + " `--move-volumes`. Copy any other data yourself."
+                        : "Copy the data that you need first."));
   }
 }

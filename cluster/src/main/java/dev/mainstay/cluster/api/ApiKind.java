@@ -18,6 +18,8 @@ public record ApiKind(String apiVersion, String kind, String plural, boolean isN
   public static final ApiKind NODE = new ApiKind("v1", "Node", "nodes", false);
   public static final ApiKind POD = new ApiKind("v1", "Pod", "pods", true);
   public static final ApiKind CONFIG_MAP = new ApiKind("v1", "ConfigMap", "configmaps", true);
+  public static final ApiKind CLAIM =
+      new ApiKind("v1", "PersistentVolumeClaim", "persistentvolumeclaims", true);
   public static final ApiKind PERSISTENT_VOLUME =
       new ApiKind("v1", "PersistentVolume", "persistentvolumes", false);
 

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Milestone;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -121,6 +122,7 @@ record RetiredNodes(List<String> retired, List<String> blocked, List<String> kep
                   new BlockKubelets(retired)));
     }
     Set<String> policy = plan.draft().ids(PHASE);
+    policy.addAll(plan.after(Milestone.VOLUMES_SAVED));
     for (String node : retired) {
       if (plan.facts().api().flatMap(api -> api.node(new KubernetesName(node))).isPresent()) {
         String name = plan.spec().nodeNameOf(node).orElseThrow().value();

@@ -151,7 +151,8 @@ record ObserveCluster(
             options.drainTimeout(),
             isLastVersion ? reboots.nodes() : Set.of(),
             isLastVersion ? osUpdated : Set.of(),
-            rebuild),
+            rebuild,
+            options.volumes()),
         logbook,
         keys,
         warnings);

@@ -119,7 +119,8 @@ record Pipeline(
             hosts,
             input,
             wanted.kubernetes(),
-            Optional.of(artifacts.addons()).filter(_ -> options.inspectsAddons()));
+            Optional.of(artifacts.addons()).filter(_ -> options.inspectsAddons()),
+            Optional.of(artifacts.addons()));
     for (Feature feature : Features.ALL) {
       feature.observe(observation);
     }

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.adoption.PlanAdoption;
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
@@ -53,6 +54,7 @@ public final class PlanChanges {
    *     unavailable does not fail the plan
    * @param osUpdated the nodes that get operating system updates
    * @param updatesEveryOs whether all provisioned nodes get them
+   * @param volumes what happens to the volumes of the nodes that leave
    */
   public record Wishes(
       Set<NodeName> replaced,
@@ -62,7 +64,8 @@ public final class PlanChanges {
       Optional<ClusterBackup> backup,
       boolean inspectsAddons,
       Set<NodeName> osUpdated,
-      boolean updatesEveryOs) {
+      boolean updatesEveryOs,
+      VolumeHandling volumes) {
     /** Replaces and reboots no node, and gives a drain five minutes. */
     public static final Wishes NONE = new Wishes(Set.of(), Duration.ofMinutes(5), Set.of());
 
@@ -97,6 +100,41 @@ public final class PlanChanges {
       this(replaced, drainTimeout, rebooted, false, Optional.empty());
     }
 
+    public Wishes(
+        Set<NodeName> replaced,
+        Duration drainTimeout,
+        Set<NodeName> rebooted,
+        boolean rebootsRequired,
+        Optional<ClusterBackup> backup,
+        boolean inspectsAddons,
+        Set<NodeName> osUpdated,
+        boolean updatesEveryOs) {
+      this(
+          replaced,
+          drainTimeout,
+          rebooted,
+          rebootsRequired,
+          backup,
+          inspectsAddons,
+          osUpdated,
+          updatesEveryOs,
+          VolumeHandling.DEFAULT);
+    }
+
+    /** The same, with another value of {@link #volumes}. */
+    public Wishes handlingVolumes(VolumeHandling other) {
+      return new Wishes(
+          replaced,
+          drainTimeout,
+          rebooted,
+          rebootsRequired,
+          backup,
+          inspectsAddons,
+          osUpdated,
+          updatesEveryOs,
+          other);
+    }
+
     /** The same, with another value of {@link #rebootsRequired}. */
     public Wishes rebooting(boolean required) {
       return new Wishes(
@@ -107,7 +145,8 @@ public final class PlanChanges {
           backup,
           inspectsAddons,
           osUpdated,
-          updatesEveryOs);
+          updatesEveryOs,
+          volumes);
     }
 
     /** The same, with another value of {@link #inspectsAddons}. */
@@ -120,7 +159,8 @@ public final class PlanChanges {
           backup,
           inspects,
           osUpdated,
-          updatesEveryOs);
+          updatesEveryOs,
+          volumes);
     }
 
     /** The same, with another value of {@link #osUpdated}. */
@@ -133,7 +173,8 @@ public final class PlanChanges {
           backup,
           inspectsAddons,
           nodes,
-          updatesEveryOs);
+          updatesEveryOs,
+          volumes);
     }
 
     /** The same, with another value of {@link #updatesEveryOs}. */
@@ -146,7 +187,8 @@ public final class PlanChanges {
           backup,
           inspectsAddons,
           osUpdated,
-          every);
+          every,
+          volumes);
     }
 
     /** The options of a later plan of the same run, with the nodes that are still to be done. */
@@ -159,7 +201,8 @@ public final class PlanChanges {
           Optional.empty(),
           inspectsAddons,
           osUpdated,
-          updatesEveryOs);
+          updatesEveryOs,
+          volumes);
     }
 
     boolean updatesAnyOs() {

@@ -22,7 +22,7 @@ public final class RecordRun {
   private static final Duration FIRST_COPY = Duration.ofSeconds(2);
   private static final Duration OTHER_COPIES = Duration.ofMillis(200);
 
-  private final Hosts hosts;
+  private final RemoteScripts remote;
   private final ClusterSpec spec;
   private final List<NodeSpec> masters;
   private final List<Thread> writers = new ArrayList<>();
@@ -32,12 +32,16 @@ public final class RecordRun {
    * repeat a rejected login.
    */
   public RecordRun(Hosts hosts, ClusterSpec spec, List<Failure> unreachable) {
+    this(new RemoteScripts(hosts), spec, unreachable);
+  }
+
+  public RecordRun(RemoteScripts remote, ClusterSpec spec, List<Failure> unreachable) {
     this.masters =
         spec.masters().stream()
             .filter(master ->
                 unreachable.stream().noneMatch(failure -> failure.host().equals(master.label())))
             .toList();
-    this.hosts = hosts;
+    this.remote = remote;
     this.spec = spec;
   }
 
@@ -80,7 +84,7 @@ public final class RecordRun {
 
   private boolean writeOn(NodeSpec master, RunRecord record) {
     try {
-      return new RemoteScripts(hosts)
+      return remote
           .tryRun(
               master,
               "history/record",

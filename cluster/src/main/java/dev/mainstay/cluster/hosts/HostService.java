@@ -25,8 +25,19 @@ public record HostService(String name, String purpose, boolean hasTimer) {
   public static final HostService SHUTDOWN =
       new HostService("shutdown", "the handling of shutdowns", false);
   public static final HostService FIREWALL = new HostService("firewall", "the firewall", false);
+  public static final HostService VOLUME_BACKUP =
+      new HostService("volume-backup", "volume backups", true);
   public static final List<HostService> ALL =
-      List.of(RENEWAL, DEFRAG, METRICS, REPAIR, API_FAILOVER, NODE_FAILOVER, SHUTDOWN, FIREWALL);
+      List.of(
+          RENEWAL,
+          DEFRAG,
+          METRICS,
+          REPAIR,
+          API_FAILOVER,
+          NODE_FAILOVER,
+          SHUTDOWN,
+          FIREWALL,
+          VOLUME_BACKUP);
 
   /**
    * In a container with cgroup v1, systemd can miss the exit of a child process, and wait for 90 s.

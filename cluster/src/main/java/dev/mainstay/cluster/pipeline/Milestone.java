@@ -8,6 +8,8 @@ public enum Milestone {
   PEERS_ADMITTED,
   /** Nodes that an interrupted run had started to remove or drain are back in service. */
   NODES_RETURNED,
+  /** The volumes that must survive no longer depend on the nodes that leave. */
+  VOLUMES_SAVED,
   /** The servers of the drained nodes have passed their last checks. */
   SERVERS_RELEASED,
   NODES_REMOVED,

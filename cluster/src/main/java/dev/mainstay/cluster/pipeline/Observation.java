@@ -14,10 +14,21 @@ public final class Observation {
   private final KubernetesVersion finalVersion;
   private final Optional<AddonSupply> addons;
   private final List<Problem> warnings = new ArrayList<>();
+  private final Optional<AddonSupply> tools;
   private PlanInput input;
 
   public Observation(
       Hosts hosts, PlanInput input, KubernetesVersion finalVersion, Optional<AddonSupply> addons) {
+    this(hosts, input, finalVersion, addons, addons);
+  }
+
+  public Observation(
+      Hosts hosts,
+      PlanInput input,
+      KubernetesVersion finalVersion,
+      Optional<AddonSupply> addons,
+      Optional<AddonSupply> tools) {
+    this.tools = tools;
     this.hosts = hosts;
     this.input = input;
     this.finalVersion = finalVersion;
@@ -41,6 +52,11 @@ public final class Observation {
   /** The files of add-ons; empty if this plan leaves add-ons as they are. */
   public Optional<AddonSupply> addons() {
     return addons;
+  }
+
+  /** The tools that only some steps need, even if this plan leaves add-ons as they are. */
+  public AddonSupply tools() {
+    return tools.orElseThrow();
   }
 
   /** Makes {@code fact} available through {@link PlanInput#find}. */

@@ -55,6 +55,11 @@ public enum ScriptError implements ErrorCode {
   ETCD_VERSION_INCOMPATIBLE(_ ->
       Message.of(
           "Choose a Kubernetes version that ships the same or the next minor version of etcd.")),
+  VOLUME_BACKUPS_NOT_INSTALLED(_ -> Message.of("Run %s first.", mainstay("apply"))),
+  VOLUME_DIRECTORY_CHANGED(_ ->
+      Message.of(
+          "Check that the disk of the volume is mounted. To stop the move instead, run %s.",
+          mainstay("volumes undo NAMESPACE/CLAIM"))),
   HOST_BUSY(
       _ -> Message.of("Wait for the earlier run to finish, then run the same command again.")),
   HOST_CHANGED_DURING_RUN(_ ->

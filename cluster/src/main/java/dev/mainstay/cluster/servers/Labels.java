@@ -48,7 +48,7 @@ public final class Labels {
     return new NodeName(server.label(NODE));
   }
 
-  static boolean isLeaving(Server server) {
+  public static boolean isLeaving(Server server) {
     return !server.label(LEAVING).isEmpty();
   }
 

@@ -179,7 +179,8 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
   }
 
   /**
-   * True once the provider reports that the server of {@code node} is off; false if it lists none.
+   * True once the provider reports that the server of {@code node} is off or no longer exists. A
+   * server that is only missing from the listing may still run.
    */
   public boolean powerOff(NodeSpec node) throws InterruptedException {
     Optional<Server> server =
@@ -194,7 +195,8 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
           TIMEOUT,
           found -> found.filter(one -> !one.hasState("off")).isEmpty());
     }
-    return server.isPresent();
+    String id = NodeGroup.serverId(node);
+    return server.isPresent() || (!id.isEmpty() && provider.get(id).isEmpty());
   }
 
   /** Records that the removal of the server's node cannot be undone any more. */

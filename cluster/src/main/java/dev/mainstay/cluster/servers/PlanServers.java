@@ -37,6 +37,7 @@ public final class PlanServers {
   private final Inventory inventory;
   private final Prices prices;
   private final Map<String, List<String>> data;
+  private final Map<String, Map<String, Long>> moves;
   private final Set<NodeName> takenNames = new HashSet<>();
   private final List<Server> kept = new ArrayList<>();
   private final List<Creation> creations = new ArrayList<>();
@@ -48,6 +49,17 @@ public final class PlanServers {
   /** {@code data} has what is lost with each server, by its ID. */
   public PlanServers(
       ClusterSpec file, Inventory inventory, Prices prices, Map<String, List<String>> data) {
+    this(file, inventory, prices, data, Map.of());
+  }
+
+  /** {@code moves} has the {@link Removal#moves} of each server. */
+  public PlanServers(
+      ClusterSpec file,
+      Inventory inventory,
+      Prices prices,
+      Map<String, List<String>> data,
+      Map<String, Map<String, Long>> moves) {
+    this.moves = moves;
     this.file = file;
     this.inventory = inventory;
     this.prices = prices;
@@ -167,6 +179,7 @@ public final class PlanServers {
                   .thenComparing(isReplaced::test)
                   .thenComparing(server -> !hasData(server))
                   .thenComparing(server -> server.hasState("off"))
+                  .thenComparing(server -> movesOf(server).isEmpty())
                   .thenComparing(isOutdated::test)
                   .thenComparingInt(server -> Collections.frequency(locations, server.location()))
                   .thenComparingInt(
@@ -195,13 +208,17 @@ public final class PlanServers {
   private Departure departure(Server server, Cause cause, Optional<NodeName> successor) {
     boolean isServing = cause != Cause.BEGUN && !inventory.isDown(Labels.node(server));
     return new Departure(
-        new Removal(Labels.node(server), cause, isServing, dataOf(server)),
+        new Removal(Labels.node(server), cause, isServing, dataOf(server), movesOf(server)),
         Optional.of(server),
         successor);
   }
 
   private List<String> dataOf(Server server) {
     return data.getOrDefault(server.id(), List.of());
+  }
+
+  private Map<String, Long> movesOf(Server server) {
+    return moves.getOrDefault(server.id(), Map.of());
   }
 
   private boolean hasData(Server server) {

@@ -14,6 +14,7 @@ import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.UpstreamSpec;
 import dev.mainstay.model.components.ApiServerFlags;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.model.storage.FileModes;
 import dev.mainstay.ssh.Secret;
 import java.net.URLDecoder;
@@ -51,6 +52,12 @@ public final class KnownSecrets {
         .ifPresent(bucket -> {
           add("etcd.backup.s3.accessKey", bucket.accessKey());
           add("etcd.backup.s3.secretKey", bucket.secretKey());
+        });
+    spec.get(VolumeBackupKeys.VOLUMES)
+        .ifPresent(backup -> {
+          add("volumes.backup.password", backup.password());
+          add("volumes.backup.s3.accessKey", backup.bucket().accessKey());
+          add("volumes.backup.s3.secretKey", backup.bucket().secretKey());
         });
     spec.get(FailoverKeys.FAILOVER)
         .fence()

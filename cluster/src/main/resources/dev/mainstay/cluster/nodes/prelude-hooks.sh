@@ -1,10 +1,10 @@
 # What features do on a host when other features change its state.
-# Needs: control-plane failover/remove hosts/delivery/archives network/virtualip/remove units
+# Needs: control-plane failover/remove network/virtualip/remove units volumes/backup/remove
 before_api_server_stops() { hand_over_virtual_ip; }
 before_reset() {
   remove_virtual_ip
   remove_failover
-  remove_node_controller
+  remove_volume_backups
 }
 # keepalived announces the virtual IP with ARP, which the firewall rules of a drill do not drop.
 after_network_is_cut() { [ ! -d /run/mainstay-virtual-ip ] || stop_units mainstay-virtual-ip.service; }

@@ -55,7 +55,11 @@ public final class FenceNode {
    * @param renewal the last one that they have seen
    * @param deadline the uptime after which the script must not start
    */
-  public record Target(Peer node, String renewal, long deadline) {}
+  public record Target(Peer node, String renewal, long deadline, boolean hasVolumes) {
+    public Target(Peer node, String renewal, long deadline) {
+      this(node, renewal, deadline, false);
+    }
+  }
 
   public FenceNode(Kubernetes api, Host host, Settings settings) {
     this.api = api;
@@ -68,12 +72,17 @@ public final class FenceNode {
    * verdict. All other conditions apply.
    */
   public Fencing beforeReplacement(String name, String renewal, long deadline) {
+    return beforeReplacement(name, renewal, deadline, false);
+  }
+
+  /** With {@code hasVolumes}, fencing lets Mainstay discard or restore the node's local volumes. */
+  public Fencing beforeReplacement(String name, String renewal, long deadline, boolean hasVolumes) {
     Sight sight = new Detector(host, settings, Set.of()).observe();
     Peer node = sight.peers().get(name);
     // After a reload of the firewall, only the probe knows that the node responds.
     return node == null || node.isUp()
         ? Fencing.RESPONDS
-        : run(new Target(node, renewal, deadline), sight, Fencing.WAITING);
+        : run(new Target(node, renewal, deadline, hasVolumes), sight, Fencing.WAITING);
   }
 
   /**
@@ -112,7 +121,9 @@ public final class FenceNode {
         .or(() -> when(Shutdowns.isAnnounced(node.get()), Fencing.SHUT_DOWN))
         .or(() ->
             when(
-                api.pods(name).stream().noneMatch(pod -> PodRules.isFreedByFencing(pod, api)),
+                !target.hasVolumes()
+                    && api.pods(name).stream()
+                        .noneMatch(pod -> PodRules.isFreedByFencing(pod, api)),
                 Fencing.NOTHING_TO_FREE))
         .or(() -> when(node.get().spec().unschedulable(), Fencing.CORDONED))
         .or(() -> when(isZoneDown(node.get(), sight), Fencing.ZONE_DOWN));

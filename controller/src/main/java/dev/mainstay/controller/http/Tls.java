@@ -44,7 +44,8 @@ final class Tls {
       KeyStore own = emptyStore();
       own.setKeyEntry(
           "controller",
-          KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(blocks.getFirst())),
+          KeyFactory.getInstance(certificates.getFirst().getPublicKey().getAlgorithm())
+              .generatePrivate(new PKCS8EncodedKeySpec(blocks.getFirst())),
           new char[0],
           new X509Certificate[] {certificates.removeFirst()});
       KeyStore trusted = emptyStore();

@@ -13,25 +13,40 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Runs programs of the host. */
-final class Programs {
+public final class Programs {
   private Programs() {}
 
   /** The exit status and both outputs of a program. */
-  record Result(int status, String output, String errors) {}
+  public record Result(int status, String output, String errors) {}
+
+  /**
+   * Writes the standard input of a program. If it throws, the program is killed before it sees the
+   * end.
+   */
+  public interface Input {
+    void writeTo(OutputStream in) throws IOException;
+  }
 
   /**
    * Throws {@link IllegalStateException} if the program cannot start, or exceeds {@code timeout}.
    */
-  static Result run(Duration timeout, String input, String... command) {
+  public static Result run(Duration timeout, String input, String... command) {
+    return run(timeout, in -> in.write(input.getBytes(UTF_8)), command);
+  }
+
+  /** The same with a stream. The result of a program that fails early takes precedence. */
+  public static Result run(Duration timeout, Input input, String... command) {
     Process process = start(new ProcessBuilder(command));
     try {
       Future<byte[]> output = readAll(process.getInputStream());
       Future<byte[]> errors = readAll(process.getErrorStream());
-      try (OutputStream in = process.getOutputStream()) {
-        in.write(input.getBytes(UTF_8));
-      }
+      FutureTask<Boolean> writer = new FutureTask<>(() -> write(input, process));
+      Thread.ofPlatform().daemon().start(writer);
       if (!process.waitFor(timeout)) {
         throw new TimeoutException();
+      }
+      if (!writer.get(5, TimeUnit.SECONDS) && process.exitValue() == 0) {
+        throw new IOException("it did not read its input");
       }
       return new Result(
           process.exitValue(),
@@ -41,6 +56,9 @@ final class Programs {
       throw new IllegalStateException(
           command[0] + " did not finish within " + timeout.toSeconds() + " s", late);
     } catch (IOException | ExecutionException failed) {
+      if (failed.getCause() instanceof IllegalStateException ofInput) {
+        throw ofInput;
+      }
       throw new IllegalStateException(
           "cannot run " + command[0] + ": " + failed.getMessage(), failed);
     } catch (InterruptedException interrupted) {
@@ -55,13 +73,28 @@ final class Programs {
   }
 
   /** The standard output. Also throws if the exit status is not 0. */
-  static String output(Duration timeout, String input, String... command) {
+  public static String output(Duration timeout, String input, String... command) {
     Result result = run(timeout, input, command);
     if (result.status() != 0) {
       throw new IllegalStateException(
           command[0] + " exited with status " + result.status() + ": " + result.errors());
     }
     return result.output();
+  }
+
+  /** False if the pipe broke. */
+  private static boolean write(Input input, Process process) {
+    try {
+      input.writeTo(process.getOutputStream());
+      process.getOutputStream().close();
+      return true;
+    } catch (IOException broken) {
+      process.toHandle().destroyForcibly();
+      return false;
+    } catch (RuntimeException failed) {
+      process.toHandle().destroyForcibly();
+      throw failed;
+    }
   }
 
   static Process start(ProcessBuilder program) {

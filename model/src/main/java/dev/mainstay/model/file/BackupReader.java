@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/** Reads {@code etcd.backup.recipient} and {@code etcd.backup.s3}. */
+/** Reads {@code etcd.backup.recipient} and the {@code s3} sections. */
 record BackupReader(YamlFile yaml, References references) {
   private static final Pattern URL =
       Pattern.compile("https?://[^/?#]+(/(?!\\.\\.?(/|$))[\\w.-]+)+");
@@ -77,7 +77,6 @@ record BackupReader(YamlFile yaml, References references) {
     if (value.isEmpty()) {
       return Optional.empty();
     }
-    int problems = yaml.problems().size();
     if (recipients.isEmpty() && backup.get("recipient").filter(BackupReader::isSet).isEmpty()) {
       yaml.error(
           ClusterFileError.BUCKET_NEEDS_RECIPIENT,
@@ -86,12 +85,18 @@ record BackupReader(YamlFile yaml, References references) {
           "Create a key with `age-keygen -o etcd.key`, and set `recipient` to the public key that"
               + " it prints.");
     }
+    return bucket(backup).filter(_ -> !recipients.isEmpty());
+  }
+
+  /** The bucket of a section that has the key {@code s3}; empty after a problem. */
+  Optional<BucketSpec> bucket(Section backup) {
+    int problems = yaml.problems().size();
     Section s3 = backup.section("s3");
     for (String key : List.of("url", "accessKey", "secretKey")) {
       if (!s3.has(key) && !(s3.isEmpty() && yaml.problems().size() > problems)) {
         yaml.error(
             ClusterFileError.MISSING_KEY,
-            value.get(),
+            backup.get("s3").orElseThrow(),
             key + " is missing",
             "Add the key, for example `s3: " + EtcdKeys.S3_EXAMPLE + "`.");
       }
@@ -102,7 +107,7 @@ record BackupReader(YamlFile yaml, References references) {
     Optional<SecretSource> secretKey = s3.get("secretKey").flatMap(secrets::read);
     Optional<String> region = s3.text("region");
     Optional<Path> ca = s3.text("ca").map(references::file);
-    return url.isEmpty() || accessKey.isEmpty() || secretKey.isEmpty() || recipients.isEmpty()
+    return url.isEmpty() || accessKey.isEmpty() || secretKey.isEmpty()
         ? Optional.empty()
         : Optional.of(new BucketSpec(url.get(), accessKey.get(), secretKey.get(), region, ca));
   }

@@ -181,6 +181,7 @@ final class ClusterKeys {
           PoolKeys.POOLS,
           HostKeys.HOST,
           VolumeKeys.API_SERVER,
+          VolumeBackupKeys.VOLUMES.key(),
           StaticPodKeys.STATIC_PODS,
           key(
                   "nodeNames",

@@ -3,12 +3,10 @@ package dev.mainstay.model.file;
 import static dev.mainstay.model.file.Key.key;
 import static dev.mainstay.model.file.Key.section;
 
-import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.model.GoDuration;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /** Declares the {@code etcd} keys. */
@@ -20,8 +18,6 @@ final class EtcdKeys {
       "{url: \"https://s3.example.com/bucket/prefix\", accessKey: {env: S3_KEY}, secretKey: {env:"
           + " S3_SECRET}}";
 
-  // The stored configuration names two fixed variables instead of the credentials. A cluster file
-  // that is recreated from it is then valid, and it is the same on every control machine.
   private static final Key<ClusterSpec> S3 =
       section(
               "s3",
@@ -31,48 +27,7 @@ final class EtcdKeys {
           .example(bucketExample(""))
           .onChange("Each master tests the new settings before it uses them.")
           .containing(
-              spec -> spec.etcdBackup().bucket(),
-              List.<Key<BucketSpec>>of(
-                  key(
-                          "url",
-                          Type.HTTP_URL,
-                          "The path-style URL of the bucket, in the form"
-                              + " `https://SERVER/BUCKET/PREFIX`. The prefix is optional.")
-                      .required()
-                      .storedAs(bucket -> bucket.url().toString()),
-                  key(
-                          "accessKey",
-                          DeliveryKeys.SECRET,
-                          "The access key ID. Specify the value directly, or use `{env: NAME}` or"
-                              + " `{file: PATH}`.")
-                      .required()
-                      .storedAs(_ -> Map.of("env", "S3_KEY")),
-                  key(
-                          "secretKey",
-                          DeliveryKeys.SECRET,
-                          "The secret access key. Specify the value directly, or use `{env: NAME}`"
-                              + " or `{file: PATH}`.")
-                      .required()
-                      .storedAs(_ -> Map.of("env", "S3_SECRET")),
-                  key(
-                          "region",
-                          Type.matching("region name", "^[A-Za-z0-9_-]+$"),
-                          "The region of the bucket. Mainstay uses it to sign S3 requests.")
-                      .defaultRule(
-                          "The region in the host name of `url`, if that name has the form"
-                              + " `s3.eu-west-1.example.com`, `s3.nl-ams.scw.cloud` or"
-                              + " `s3.gra.io.cloud.ovh.net`. Otherwise, the default is"
-                              + " `us-east-1`.")
-                      .example(bucketExample("\n      region: eu-central-1"))
-                      .storedAs(BucketSpec::region),
-                  key(
-                          "ca",
-                          Type.PATH,
-                          "A PEM file with the CA certificate that signed the storage server's TLS"
-                              + " certificate.")
-                      .defaultRule("The CAs that the operating system trusts.")
-                      .example(bucketExample("\n      ca: s3-ca.pem"))
-                      .notStored()));
+              spec -> spec.etcdBackup().bucket(), BucketKeys.of("S3", EtcdKeys::bucketExample));
 
   private static final Key<ClusterSpec> BACKUP =
       section(

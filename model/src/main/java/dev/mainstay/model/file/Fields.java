@@ -1,5 +1,6 @@
 package dev.mainstay.model.file;
 
+import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
@@ -105,6 +106,11 @@ final class Fields {
 
   Optional<SecretSource> secret(Value value) {
     return secrets.read(value);
+  }
+
+  /** The bucket of a section that has the key {@code s3}. */
+  Optional<BucketSpec> bucket(Section backup) {
+    return new BackupReader(yaml, references).bucket(backup);
   }
 
   /** The keys {@code username} and {@code password} of {@code mapping}. */

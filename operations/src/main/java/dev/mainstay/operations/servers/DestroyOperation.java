@@ -20,6 +20,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.LockedPlan;
@@ -109,6 +110,8 @@ public final class DestroyOperation implements Operation {
             .filter(_ -> !plan.isEmpty());
     List<String> costs = new ArrayList<>(provided.provider().otherCosts());
     file.etcdBackup().bucket().ifPresent(_ -> costs.add("the bucket with the etcd backups"));
+    file.get(VolumeBackupKeys.VOLUMES)
+        .ifPresent(_ -> costs.add("the bucket with the backups of volumes"));
     file.machines().stream()
         .filter(NodeSpec::hasMachine)
         .filter(node ->

@@ -103,7 +103,7 @@ record FindServerChanges(
       return Optional.of(inventory.refusal().asProblem().asWarning());
     }
     ServerSteps steps = steps(inventory);
-    orderable(plan(inventory, steps.prices(), Map.of()))
+    orderable(plan(inventory, steps.prices(), Map.of(), Map.of()))
         .within(request.file().get(NodeGroups.KEY).maxMonthly(), inventory, steps.prices())
         .shortage()
         .ifPresent(shortage -> {
@@ -130,14 +130,18 @@ record FindServerChanges(
         Prices.query(provided.provider(), request.file()));
   }
 
-  private ServerPlan plan(Inventory inventory, Prices prices, Map<String, List<String>> data) {
-    return new PlanServers(request.file(), inventory, prices, data)
+  private ServerPlan plan(
+      Inventory inventory,
+      Prices prices,
+      Map<String, List<String>> data,
+      Map<String, Map<String, Long>> moves) {
+    return new PlanServers(request.file(), inventory, prices, data, moves)
         .plan(request.removable(), request.replaced());
   }
 
   /** Any server of a group that loses one may be the better choice. */
   private ServerPlan withData(Inventory inventory, Prices prices) throws InterruptedException {
-    ServerPlan blind = plan(inventory, prices, Map.of());
+    ServerPlan blind = plan(inventory, prices, Map.of(), Map.of());
     Function<NodeName, Optional<NodeGroup>> groupOf =
         name -> NodeGroups.groupOf(request.file(), name);
     Set<Optional<NodeGroup>> groups =
@@ -153,7 +157,23 @@ record FindServerChanges(
             .toList();
     return candidates.isEmpty()
         ? blind
-        : plan(inventory, prices, provided.data(inventory, data -> data.on(candidates)));
+        : provided.data(
+            inventory,
+            data -> {
+              Map<String, Map<String, Long>> moves =
+                  data.moves(
+                      candidates.stream()
+                          .filter(server -> request.movesVolumes() && isServing(inventory, server))
+                          .toList());
+              return plan(inventory, prices, data.on(candidates, moves), moves);
+            });
+  }
+
+  private static boolean isServing(Inventory inventory, Server server) {
+    return !inventory.isDown(Labels.node(server))
+        && !Labels.isLeaving(server)
+        && inventory.members().stream()
+            .anyMatch(member -> inventory.serverOf(member).equals(Optional.of(server)));
   }
 
   private ServerPlan orderable(ServerPlan plan) throws InterruptedException {

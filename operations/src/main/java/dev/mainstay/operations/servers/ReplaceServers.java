@@ -53,10 +53,15 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
               finder.request().replaced().contains(one.node())
                   ? StepReason.REPLACEMENT_ASKED
                   : ServerReason.SERVER_OUTDATED,
-              "add %s on %s; then drain and remove this node, %sand delete %s"
+              "add %s on %s; then %sdrain and remove this node, %sand delete %s"
                   .formatted(
                       one.successor().name(),
                       steps.describe(one.successor()),
+                      one.departure().removal().moves().isEmpty()
+                          ? ""
+                          : "move "
+                              + String.join(", ", one.departure().removal().moves().keySet())
+                              + " with a pause of its pods, ",
                       one.successor().group().template().isMaster()
                           ? "copy its etcd backups, "
                           : "",
@@ -112,7 +117,8 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
 
   private ApplyChanges.Request request() {
     return new ApplyChanges.Request(
-        new PlanChanges.Wishes(Set.of(), finder.request().options().drainTimeout(), Set.of()),
+        new PlanChanges.Wishes(Set.of(), finder.request().options().drainTimeout(), Set.of())
+            .handlingVolumes(finder.request().options().volumes()),
         Set.of(),
         false,
         List.of());
@@ -134,7 +140,7 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
         .data(
             inventory,
             data -> {
-              data.refuseUnannounced(one.departure());
+              data.refuseUnannounced(one.departure(), finder.request().movesVolumes());
               return inventory;
             });
   }

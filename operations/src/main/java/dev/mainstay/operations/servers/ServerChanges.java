@@ -21,6 +21,8 @@ import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.cluster.servers.ServersFeature.Findings;
 import dev.mainstay.cluster.servers.removal.ServerRemovalFeature;
 import dev.mainstay.cluster.servers.removal.ServerRemovalFeature.Permit;
+import dev.mainstay.cluster.volumes.Sizes;
+import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -191,6 +193,20 @@ record ServerChanges(
                 "deleting its server also deletes " + String.join(", ", one.removal().data()),
                 "To keep the data, move it before the node is removed."))
         .forEach(warnings::add);
+    // An ordinary plan has its own steps for the moves.
+    for (ServerPlan.Replacement one : confirmed().replacements()) {
+      one.departure()
+          .removal()
+          .moves()
+          .forEach((claim, bytes) ->
+              warnings.add(
+                  Problem.warning(
+                      VolumeError.VOLUME_WILL_MOVE,
+                      one.node().value(),
+                      "%s has %s. Its pods pause while the last changes are copied."
+                          .formatted(claim, Sizes.text(bytes)),
+                      "No action is needed.")));
+    }
     for (Departure one : confirmed().departures()) {
       if (isMember(one)
           && one.server().isPresent()

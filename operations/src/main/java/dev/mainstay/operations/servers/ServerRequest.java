@@ -3,6 +3,7 @@ package dev.mainstay.operations.servers;
 import dev.mainstay.cluster.changes.ApplyChanges.Request;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.servers.ServerSteps;
+import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
@@ -28,6 +29,10 @@ public record ServerRequest(
     return Stream.concat(removable.stream(), replaced().stream()).collect(Collectors.toSet());
   }
 
+  boolean movesVolumes() {
+    return options.volumes() != VolumeHandling.ABANDON;
+  }
+
   boolean onlyCreates() {
     return only.equals(List.of(ServerSteps.CREATE));
   }
@@ -40,7 +45,8 @@ public record ServerRequest(
   ServerRequest afterNodes(Predicate<NodeName> isLeft) {
     return new ServerRequest(
         file,
-        new PlanChanges.Wishes(replaced(), options.drainTimeout(), Set.of()),
+        new PlanChanges.Wishes(replaced(), options.drainTimeout(), Set.of())
+            .handlingVolumes(options.volumes()),
         removable.stream().filter(isLeft).collect(Collectors.toSet()),
         only);
   }

@@ -10,6 +10,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.file.VolumeBackupKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -104,9 +105,12 @@ public record BuiltInChart(Map<String, String> files, String values, String prer
             + (pack.crds().isPresent() ? Files.readString(pack.crds().get()) : ""));
   }
 
-  /** A condition in the template would also change the chart of clusters without fast failover. */
+  /** A condition in the template would also change the chart of clusters without the feature. */
   static String objects(BuiltInAddon addon, ClusterSpec spec) {
     String objects = resource(addon.word() + "/objects.yaml");
+    if (addon == BuiltInAddon.LOCAL_STORAGE && VolumeBackupKeys.of(spec).isPresent()) {
+      return objects + resource("local-storage/backups.yaml");
+    }
     if (addon != BuiltInAddon.LOAD_BALANCER || !spec.get(FailoverKeys.FAILOVER).isFast()) {
       return objects;
     }

@@ -43,6 +43,8 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
       List.of(
           "/etc/mainstay/fence/script",
           "/etc/mainstay/fence/env",
+          "/etc/mainstay/volume-backup.env",
+          "/etc/mainstay/volume-backup.pem",
           HostPaths.REGISTRY_CREDENTIALS,
           HostPaths.REGISTRIES,
           "/etc/mainstay/containerd-proxy.env");

@@ -26,8 +26,8 @@ public interface Evidence {
    */
   boolean hasLostAddress(NodeSpec node) throws InterruptedException;
 
-  /** Phrases for the data that only {@code node} has. */
-  List<String> localData(NodeSpec node);
+  /** Phrases for the data that only {@code node} has, and that no policy lets autopilot give up. */
+  List<String> localData(NodeSpec node) throws InterruptedException;
 
   List<NodeName> readySpares() throws InterruptedException;
 }

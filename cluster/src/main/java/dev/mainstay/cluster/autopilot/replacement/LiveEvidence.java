@@ -8,15 +8,25 @@ import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.spares.InspectSpares;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.loss.LostVolumes;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -80,8 +90,30 @@ public final class LiveEvidence implements Evidence {
   }
 
   @Override
-  public List<String> localData(NodeSpec node) {
-    return new FindNodeData(new RemoteScripts(hosts), masters()).on(spec.kubernetesName(node));
+  public List<String> localData(NodeSpec node) throws InterruptedException {
+    RemoteScripts remote = new RemoteScripts(hosts);
+    KubernetesName name = spec.kubernetesName(node);
+    List<String> data = new ArrayList<>();
+    Set<ClaimName> annotated = new HashSet<>();
+    if (spec.has(BuiltInAddon.LOCAL_STORAGE)) {
+      VolumeContext context = new VolumeContext(spec, remote, masters(), List.of(), clock);
+      LostVolumes lost = new LostVolumes(context, name.value());
+      for (LostVolumes.Group group : lost.assess(context.volumes())) {
+        annotated.addAll(group.claims());
+        boolean canConfirm =
+            NodeGroups.isInGroup(spec, node.name())
+                || spec.get(FailoverKeys.FAILOVER).fences()
+                || lost.isFenced();
+        (canConfirm
+                ? group.objection()
+                : Optional.of("no fence script can confirm that the machine is off"))
+            .ifPresent(why ->
+                data.add(
+                    "the local volume %s (%s)".formatted(ClaimName.join(group.claims()), why)));
+      }
+    }
+    data.addAll(new FindNodeData(remote, masters()).on(name, annotated));
+    return data;
   }
 
   @Override

@@ -13,6 +13,9 @@ import dev.mainstay.cluster.servers.OwnServers;
 import dev.mainstay.cluster.servers.ProviderTypes;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.loss.LostVolumes;
 import dev.mainstay.controller.report.Fencing;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Disruption;
@@ -20,6 +23,7 @@ import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.Wait;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GoDuration;
@@ -134,12 +138,49 @@ public record RetireDeadNode(
     for (NodeSpec node : nodes.stream().filter(this::hasServer).toList()) {
       powerOff(context, node, progress);
     }
+    for (NodeSpec node : nodes) {
+      Optional<String> obstacle = volumeObstacle(context, node);
+      if (obstacle.isPresent()) {
+        cancel.accept(obstacle.get());
+        return false;
+      }
+    }
     new LogbookStore(context.remote())
         .update(
             context.spec(),
             logbook -> logbook.retire(logbook.unfinished().orElseThrow().changes()),
             context.observe().clock().instant());
     return true;
+  }
+
+  private LostVolumes lostVolumes(StepContext context, NodeSpec node) {
+    return new LostVolumes(
+        VolumeContext.of(
+            context.spec(), context.facts(), context.remote(), context.observe().clock()),
+        applied.kubernetesName(node).value());
+  }
+
+  /** Its volumes that are to be discarded or restored. */
+  private List<LostVolumes.Group> annotatedVolumes(LostVolumes lost) throws InterruptedException {
+    return applied.has(BuiltInAddon.LOCAL_STORAGE)
+        ? lost.assess(lost.context().volumes())
+        : List.of();
+  }
+
+  /** A node with such volumes stays in the cluster unless their policies can be followed. */
+  private Optional<String> volumeObstacle(StepContext context, NodeSpec node)
+      throws InterruptedException {
+    LostVolumes lost = lostVolumes(context, node);
+    List<LostVolumes.Group> groups = annotatedVolumes(lost);
+    return groups.isEmpty() || lost.isFenced()
+        ? groups.stream()
+            .flatMap(group ->
+                group
+                    .objection()
+                    .map(why -> ClaimName.join(group.claims()) + " must wait: " + why)
+                    .stream())
+            .findFirst()
+        : Optional.of(node.name() + " has volumes, and nothing confirms that its machine is off");
   }
 
   private boolean hasServer(NodeSpec node) {
@@ -216,7 +257,10 @@ public record RetireDeadNode(
                   context.controlPlane().readyMaster(),
                   "fencing " + node.name(),
                   "failover/fence",
-                  List.of(node.name().value(), renewal),
+                  List.of(
+                      node.name().value(),
+                      renewal,
+                      String.valueOf(!annotatedVolumes(lostVolumes(context, node)).isEmpty())),
                   Duration.ofMinutes(5));
       Stream.of(Fencing.values())
           .filter(fencing -> fencing != Fencing.DONE && result.strip().endsWith(fencing.name()))

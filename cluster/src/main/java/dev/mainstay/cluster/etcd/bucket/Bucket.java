@@ -53,8 +53,12 @@ public final class Bucket implements AutoCloseable {
 
   /** Reads the credentials, but does not connect yet. */
   public Bucket(BucketSpec spec, Clock clock) {
-    this.access = new BucketAccess(spec);
-    this.spec = spec;
+    this(new BucketAccess(spec), clock);
+  }
+
+  public Bucket(BucketAccess access, Clock clock) {
+    this.access = access;
+    this.spec = access.spec();
     this.clock = clock;
     Map<String, String> environment = new HashMap<>(System.getenv());
     spec.ca().ifPresent(file -> environment.put("SSL_CERT_FILE", file.toString()));
@@ -70,16 +74,28 @@ public final class Bucket implements AutoCloseable {
 
   /** Checks that the credentials can list the bucket. */
   public void check() throws InterruptedException {
-    page("max-keys=1&prefix=" + encoded(spec.prefix()), Optional.empty());
+    page("list-type=2&max-keys=1&prefix=" + encoded(spec.prefix()), Optional.empty());
   }
 
   /** The names of the objects that start with {@code start}. */
   public List<String> list(String start) throws InterruptedException {
+    return list("", start, "Key");
+  }
+
+  /** The directories in {@code parent}, which is empty or ends with a slash. So do their names. */
+  public List<String> directories(String parent) throws InterruptedException {
+    return list("delimiter=%2F&", parent, "Prefix").stream()
+        .filter(name -> name.length() > parent.length() && name.endsWith("/"))
+        .toList();
+  }
+
+  private List<String> list(String options, String start, String element)
+      throws InterruptedException {
     List<String> names = new ArrayList<>();
     Optional<String> token = Optional.empty();
     do {
-      String page = page("prefix=" + encoded(spec.prefix() + start), token);
-      elements(page, "Key").stream()
+      String page = page(options + "list-type=2&prefix=" + encoded(spec.prefix() + start), token);
+      elements(page, element).stream()
           .filter(key -> key.startsWith(spec.prefix()))
           .forEach(key -> names.add(key.substring(spec.prefix().length())));
       token = elements(page, "NextContinuationToken").stream().findFirst();
@@ -89,7 +105,7 @@ public final class Bucket implements AutoCloseable {
 
   private String page(String query, Optional<String> token) throws InterruptedException {
     String continuation = token.map(its -> "continuation-token=" + encoded(its) + "&").orElse("");
-    return text(spec.bucketUrl() + "?" + continuation + "list-type=2&" + query)
+    return text(spec.bucketUrl() + "?" + continuation + query)
         .filter(page -> page.contains("<ListBucketResult"))
         .orElseThrow(() -> unavailable("the response is not an S3 listing"));
   }
@@ -168,7 +184,7 @@ public final class Bucket implements AutoCloseable {
           spec.url().toString(),
           "the server rejects the bucket's settings: " + reason,
           "Check that the bucket exists, and check the URL, the region and the credentials in `"
-              + BucketAccess.KEY
+              + access.section()
               + "`.");
     }
     throw unavailable(reason);
@@ -185,7 +201,7 @@ public final class Bucket implements AutoCloseable {
         spec.url().toString(),
         "cannot read the backup bucket from this machine: " + reason,
         "Check that the server is reachable, and that the credentials in `%1$s` have permission to list and read objects. If the server has a private CA, set `%1$s.ca`."
-            .formatted(BucketAccess.KEY));
+            .formatted(access.section()));
   }
 
   /** The texts of the XML elements {@code name}. The ones that matter here contain no entities. */

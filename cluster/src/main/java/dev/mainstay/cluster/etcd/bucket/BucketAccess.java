@@ -18,8 +18,9 @@ public final class BucketAccess {
   /** Where a master has its {@linkplain #settings settings}, with mode 600. */
   public static final String PATH = "/etc/mainstay/etcd-bucket.conf";
 
-  static final String KEY = "etcd.backup.s3";
+  private static final String KEY = "etcd.backup.s3";
 
+  private final String section;
   private final BucketSpec spec;
   private final String accessKey;
   private final String secretKey;
@@ -31,25 +32,31 @@ public final class BucketAccess {
    * @throws Failure.InvalidFile if one of them is missing or unusable
    */
   public BucketAccess(BucketSpec spec) {
+    this(spec, KEY);
+  }
+
+  /** The same for the bucket in another {@code section} of the cluster file. */
+  public BucketAccess(BucketSpec spec, String section) {
+    this.section = section;
     this.spec = spec;
     this.accessKey = reveal(spec.accessKey(), "accessKey");
     this.secretKey = reveal(spec.secretKey(), "secretKey");
-    this.ca = spec.ca().map(BucketAccess::certificates);
+    this.ca = spec.ca().map(this::certificates);
   }
 
-  private static String reveal(SecretSource source, String key) {
-    String value = source.reveal(KEY + "." + key, System.getenv()).strip();
+  private String reveal(SecretSource source, String key) {
+    String value = source.reveal(section + "." + key, System.getenv()).strip();
     if (!value.matches("[!-~]+")) {
       throw new Failure.InvalidFile(
           BucketError.BUCKET_SETTINGS_INVALID,
           "%s.%s: the value contains spaces, line breaks or non-ASCII characters"
-              .formatted(KEY, key),
+              .formatted(section, key),
           "Provide only the key, without any other text.");
     }
     return value;
   }
 
-  private static String certificates(Path file) {
+  private String certificates(Path file) {
     String problem;
     try {
       String pem = Files.readString(file, StandardCharsets.ISO_8859_1);
@@ -62,7 +69,7 @@ public final class BucketAccess {
     }
     throw new Failure.InvalidFile(
         BucketError.BUCKET_SETTINGS_INVALID,
-        "%s.ca: %s %s".formatted(KEY, file, problem),
+        "%s.ca: %s %s".formatted(section, file, problem),
         "Specify the CA certificate of the storage server. Paths are relative to the cluster"
             + " file.");
   }
@@ -71,11 +78,20 @@ public final class BucketAccess {
     return spec;
   }
 
-  String accessKey() {
+  String section() {
+    return section;
+  }
+
+  /** The CA certificates of the server, in PEM. */
+  public Optional<String> ca() {
+    return ca;
+  }
+
+  public String accessKey() {
     return accessKey;
   }
 
-  String secretKey() {
+  public String secretKey() {
     return secretKey;
   }
 

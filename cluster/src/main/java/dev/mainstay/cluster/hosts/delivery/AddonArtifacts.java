@@ -2,6 +2,7 @@ package dev.mainstay.cluster.hosts.delivery;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.tools.ControllerProgram;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
@@ -14,6 +15,7 @@ import dev.mainstay.engine.Step;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.file.VolumeBackupKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,7 +44,9 @@ public final class AddonArtifacts {
   public List<Artifact> neededBy(NodeSpec node, HostFacts host) {
     return bundle.on(host.architecture()).addonArtifacts().stream()
         .filter(artifact ->
-            artifact.roles().contains(node.role()) || (node.isMaster() && runsWorkloads(node)))
+            artifact.roles().contains(node.role())
+                || (node.isMaster() && runsWorkloads(node))
+                || (ControllerProgram.needs(artifact) && VolumeBackupKeys.of(spec).isPresent()))
         .toList();
   }
 

@@ -3,9 +3,13 @@ package dev.mainstay.cluster.nodes.data;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeSpec;
@@ -13,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
@@ -29,8 +34,6 @@ public final class FindNodeData {
   private static final String SUBJECT = "the data on the node";
   private static final String DEFINITIONS =
       "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-  private static final ApiKind CLAIM =
-      new ApiKind("v1", "PersistentVolumeClaim", "persistentvolumeclaims", true);
   private static final ApiKind DEPLOYMENT =
       new ApiKind("apps/v1", "Deployment", "deployments", true);
   private static final ApiKind STATEFUL_SET =
@@ -48,11 +51,30 @@ public final class FindNodeData {
    * is none.
    */
   public List<String> on(KubernetesName node) {
+    return on(node, Set.of());
+  }
+
+  /** The same without the claims that are {@code saved} before the node leaves. */
+  public List<String> on(KubernetesName node, Set<ClaimName> saved) {
     NodeIdentifiers target = new NodeIdentifiers(node.value(), list("", ApiKind.NODE));
-    NodeVolumes volumes = new NodeVolumes(target, list("", ApiKind.PERSISTENT_VOLUME));
+    NodeVolumes volumes =
+        new NodeVolumes(
+            target,
+            list("", ApiKind.PERSISTENT_VOLUME).stream()
+                .filter(volume ->
+                    !saved.contains(ClaimName.of(new LocalVolume(volume)))
+                        || Fields.text(volume, "/status/phase").equals("Released"))
+                .toList());
     List<String> found = new ArrayList<>(volumes.pinned());
+    for (Transfer transfer : transfers()) {
+      boolean isKept =
+          transfer.stage() == Transfer.Stage.KEPT && transfer.source().equals(node.value());
+      if (isKept || (transfer.needs(node.value()) && !isFinishedBy(saved, transfer, node))) {
+        found.add(transfer.describe());
+      }
+    }
     for (String namespace : volumes.namespacesOfUnpinned()) {
-      found.addAll(volumes.unpinned(namespace, list(namespace, CLAIM, ApiKind.POD)));
+      found.addAll(volumes.unpinned(namespace, list(namespace, ApiKind.CLAIM, ApiKind.POD)));
     }
     found.addAll(NodeStorage.ofWorkloads(target, list("", DEPLOYMENT, STATEFUL_SET)));
     // The schemas of all CRDs would be large.
@@ -63,6 +85,24 @@ public final class FindNodeData {
       }
     }
     return found.stream().distinct().toList();
+  }
+
+  /** A transfer that needs the node, even after the claims that are {@code saved} have left it. */
+  public Optional<Transfer> unfinishedTransfer(KubernetesName node, Set<ClaimName> saved) {
+    return transfers().stream()
+        .filter(one -> one.needs(node.value()) && !isFinishedBy(saved, one, node))
+        .findFirst();
+  }
+
+  private static boolean isFinishedBy(
+      Set<ClaimName> saved, Transfer transfer, KubernetesName node) {
+    return transfer.kind() == Transfer.Kind.MOVE
+        && transfer.source().equals(node.value())
+        && saved.containsAll(transfer.claims());
+  }
+
+  private List<Transfer> transfers() {
+    return Transfer.parse(list(Transfer.LIST));
   }
 
   /** The pods that such data ties to the node, as {@code NAMESPACE/NAME}. */

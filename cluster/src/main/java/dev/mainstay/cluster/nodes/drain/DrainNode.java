@@ -268,6 +268,16 @@ public final class DrainNode {
             ONE_DRAIN.plus(SHORT)));
   }
 
+  /** Cordons a node that is about to be drained. {@link #undrain} reverts that. */
+  public void cordon(NodeSpec node) throws InterruptedException {
+    remote.run(
+        controlPlane.readyMaster(),
+        "cordoning " + node.name(),
+        "nodes/drain/evict",
+        List.of(spec.kubernetesName(node).value()),
+        StepContext.API_DEADLINE);
+  }
+
   /**
    * Uncordons a drained node, unless its owner had cordoned it before.
    *

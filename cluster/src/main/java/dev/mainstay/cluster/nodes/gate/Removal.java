@@ -1,15 +1,20 @@
 package dev.mainstay.cluster.nodes.gate;
 
 import dev.mainstay.model.NodeName;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A node that is to leave the cluster, or a server that is to be deleted.
  *
  * @param isServing whether it is a running node, so that it can wait for its successors
  * @param data a phrase for each volume or added disk that is lost with it
+ * @param moves the size in bytes of each volume that moves to another node first, by its claim
  */
-public record Removal(NodeName node, Cause cause, boolean isServing, List<String> data) {
+public record Removal(
+    NodeName node, Cause cause, boolean isServing, List<String> data, Map<String, Long> moves) {
   /** Why it is to leave. */
   public enum Cause {
     /** The cluster file no longer lists the node. Its machine is not deleted. */
@@ -30,9 +35,14 @@ public record Removal(NodeName node, Cause cause, boolean isServing, List<String
 
   public Removal {
     data = List.copyOf(data);
+    moves = Collections.unmodifiableMap(new TreeMap<>(moves));
+  }
+
+  public Removal(NodeName node, Cause cause, boolean isServing, List<String> data) {
+    this(node, cause, isServing, data, Map.of());
   }
 
   public Removal with(List<String> otherData) {
-    return new Removal(node, cause, isServing, otherData);
+    return new Removal(node, cause, isServing, otherData, moves);
   }
 }

@@ -5,9 +5,9 @@ import java.util.Set;
 /**
  * The decision that precedes every removal of a node and every deletion of a server. Pure.
  *
- * <p>Two rules can be checked only while a removal runs, so its steps do that. The drain fails
- * unless the evicted pods are ready elsewhere. The release of the server fails if it has data that
- * the plan did not name.
+ * <p>Three rules can be checked only while a removal runs, so its steps do that. The drain fails
+ * unless the evicted pods are ready elsewhere. The release and the deletion of the server fail if
+ * it has data that the plan did not name, or if an unfinished move of a volume needs it.
  *
  * @param isInDoubt whether the inventory of the servers is uncertain
  * @param lacksSuccessors whether a server is still to be created, or a node is still to be set up

@@ -138,7 +138,8 @@ public final class NodeLifecycle {
   }
 
   void drainLeavingNodes() {
-    draft.addAll(PlanRemovals.DRAIN, removals.drains());
+    Set<String> saved = plan.after(Milestone.VOLUMES_SAVED);
+    removals.drains().forEach(step -> draft.add(PlanRemovals.DRAIN, step.alsoAfter(saved)));
   }
 
   void returnNodes() {
@@ -147,6 +148,7 @@ public final class NodeLifecycle {
 
   void removeNodes() {
     removals.await(node -> plan.after(node, Milestone.SERVERS_RELEASED));
+    removals.await(node -> plan.after(node, Milestone.VOLUMES_SAVED));
     pendingServers = canWaitForDrains() ? removals.drainedServers() : Set.of();
     if (workersForgetFirst()) {
       Set<String> drained = removals.drained(Role.MASTER);

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.nodes.lifecycle;
 
 import dev.mainstay.cluster.nodes.join.Rebuild;
+import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.model.NodeName;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,4 +16,13 @@ public record NodeRequests(
     Duration drainTimeout,
     Set<NodeName> rebooted,
     Set<NodeName> osUpdated,
-    Optional<Rebuild> rebuild) {}
+    Optional<Rebuild> rebuild,
+    VolumeHandling volumes) {
+  public NodeRequests(
+      Duration drainTimeout,
+      Set<NodeName> rebooted,
+      Set<NodeName> osUpdated,
+      Optional<Rebuild> rebuild) {
+    this(drainTimeout, rebooted, osUpdated, rebuild, VolumeHandling.DEFAULT);
+  }
+}

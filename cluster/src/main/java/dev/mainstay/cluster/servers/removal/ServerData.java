@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.servers.removal;
 
+import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.nodes.data.FindNodeData;
 import dev.mainstay.cluster.providers.Provider;
 import dev.mainstay.cluster.providers.Server;
@@ -7,7 +8,12 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.servers.Departure;
 import dev.mainstay.cluster.servers.Labels;
 import dev.mainstay.cluster.servers.ServerError;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.ClusterVolumes;
+import dev.mainstay.cluster.volumes.Disk;
+import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.engine.FanOut;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
@@ -17,6 +23,9 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds what is lost with a server: the data of its node, and the disks that a user has added.
@@ -31,20 +40,65 @@ public record ServerData(
    * @throws Failure.Failed if no master responds
    */
   public Map<String, List<String>> on(List<Server> servers) throws InterruptedException {
+    return on(servers, Map.of());
+  }
+
+  /** The same without the volumes in {@link #moves}. */
+  public Map<String, List<String>> on(List<Server> servers, Map<String, Map<String, Long>> moves)
+      throws InterruptedException {
     FindNodeData nodes = new FindNodeData(remote, masters);
     Iterator<List<String>> disks = FanOut.map(servers, this::addedDisks).iterator();
     Map<String, List<String>> data = new HashMap<>();
     for (Server server : servers) {
       List<String> phrases = new ArrayList<>();
       if (!masters.isEmpty() && !Labels.isUnfinished(server)) {
-        phrases.addAll(
-            nodes.on(
-                new KubernetesName(Labels.node(server) + spec.nodeNames().suffix(spec.domain()))));
+        phrases.addAll(nodes.on(nodeOf(server), saved(server, moves)));
       }
       phrases.addAll(disks.next());
       data.put(server.id(), phrases);
     }
     return data;
+  }
+
+  /** The size of each volume that can move away, by the ID of the server and the claim. */
+  public Map<String, Map<String, Long>> moves(List<Server> servers) throws InterruptedException {
+    if (servers.isEmpty() || masters.isEmpty() || !spec.has(BuiltInAddon.LOCAL_STORAGE)) {
+      return Map.of();
+    }
+    ClusterVolumes volumes = ClusterVolumes.query(new ApiLists("the volumes", remote, masters));
+    Iterator<Map<String, Long>> sizes =
+        FanOut.map(servers, server -> measure(server, volumes)).iterator();
+    return servers.stream().collect(Collectors.toMap(Server::id, _ -> sizes.next()));
+  }
+
+  /** Nothing can move from a node that does not respond. */
+  private Map<String, Long> measure(Server server, ClusterVolumes volumes)
+      throws InterruptedException {
+    Map<String, String> directories = volumes.movableFrom(nodeOf(server).value());
+    Optional<NodeSpec> node = spec.node(Labels.node(server));
+    if (directories.isEmpty() || node.isEmpty()) {
+      return Map.of();
+    }
+    try {
+      Iterator<Disk.Directory> measured =
+          Disk.query(remote, node.get(), List.copyOf(directories.values()))
+              .directories()
+              .iterator();
+      return directories.keySet().stream()
+          .collect(Collectors.toMap(claim -> claim, _ -> measured.next().bytes()));
+    } catch (Failure.Unreachable _) {
+      return Map.of();
+    }
+  }
+
+  private static Set<ClaimName> saved(Server server, Map<String, Map<String, Long>> moves) {
+    return moves.getOrDefault(server.id(), Map.of()).keySet().stream()
+        .map(ClaimName::parse)
+        .collect(Collectors.toSet());
+  }
+
+  private KubernetesName nodeOf(Server server) {
+    return new KubernetesName(Labels.node(server) + spec.nodeNames().suffix(spec.domain()));
   }
 
   /** A server on a dead host cannot be inspected, but its node must still be replaceable. */
@@ -56,10 +110,26 @@ public record ServerData(
     }
   }
 
-  /** Refuses if the server now has data that its plan did not name. */
+  /** Refuses if the server now has data that its plan did not name, or a move still needs it. */
   public void refuseUnannounced(Departure departure) throws InterruptedException {
+    refuseUnannounced(departure, false);
+  }
+
+  /** {@code isBeforeMoves} says whether its volumes are still to be moved. */
+  public void refuseUnannounced(Departure departure, boolean isBeforeMoves)
+      throws InterruptedException {
     Server server = departure.server().orElseThrow();
-    List<String> added = new ArrayList<>(on(List.of(server)).getOrDefault(server.id(), List.of()));
+    Map<String, Map<String, Long>> moves = isBeforeMoves ? moves(List.of(server)) : Map.of();
+    if (!masters.isEmpty() && !Labels.isUnfinished(server)) {
+      Optional<Transfer> open =
+          new FindNodeData(remote, masters)
+              .unfinishedTransfer(nodeOf(server), saved(server, moves));
+      if (open.isPresent()) {
+        throw open.get().refusal(spec);
+      }
+    }
+    List<String> added =
+        new ArrayList<>(on(List.of(server), moves).getOrDefault(server.id(), List.of()));
     // Less evidence is left after a drain, so the same volume can become a possible one.
     departure
         .removal()

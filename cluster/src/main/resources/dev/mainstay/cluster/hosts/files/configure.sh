@@ -2,7 +2,7 @@
 # place, because containers have it mounted by inode; $2 is the sha256 that it must have before. $3: reload-proxy, -, or
 # first-master if a later step starts the node controller.
 # Then the addresses that nodes had before: connections to and from them are dead and would be waited for.
-# Needs: address-change digest failover/remove hosts/delivery/archives files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins network/firewall/remove node nodes/shutdown/logind proxy step-lock
+# Needs: address-change digest failover/remove hosts/delivery/archives files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins network/firewall/remove node nodes/shutdown/logind proxy step-lock volumes/backup/remove
 take_input "$1"
 one_at_a_time
 mkdir -p /var/lib/mainstay
@@ -96,7 +96,8 @@ while read -r mode path data; do
     # The unit needs its script to stop.
     case $path in */mainstay-mtu.service | /etc/mainstay/mtu.sh) systemctl disable -q --now mainstay-mtu.service 2> /dev/null || true ;; esac
     case $path in */mainstay-*-failover.service) systemctl disable -q --now "${path##*/}" && forget_failover ;; esac
-    case $path in */mainstay-node-failover.service) remove_node_controller ;; esac
+    case $path in */mainstay-node-failover.service) [ -e /etc/mainstay/volume-backup.sh ] || remove_node_controller ;; esac
+    case $path in */mainstay-volume-backup.timer) forget_volume_backups ;; esac
     # A service that did not stop cleanly would stay listed as a failed unit.
     case $path in */mainstay-*.service) systemctl reset-failed "${path##*/}" 2> /dev/null || true ;; esac
     # what it said of its last run would raise alarms for ever; one that runs would say it once more
@@ -161,7 +162,7 @@ fi
 firewall_failed=
 [ ! -f /etc/mainstay/firewall.sh ] || bash /etc/mainstay/firewall.sh load || firewall_failed=yes
 units="containerd.service kubelet.service mainstay-proxy.service mainstay-hosts.service"
-timers='etcd-backup renewal defrag metrics' services='repair api-failover node-failover shutdown mtu firewall'
+timers='etcd-backup renewal defrag metrics volume-backup' services='repair api-failover node-failover shutdown mtu firewall'
 for unit in $(printf 'mainstay-%s.timer ' $timers; printf 'mainstay-%s.service ' $services apiserver-watch etcd-watch); do
   [ ! -f /etc/systemd/system/$unit ] || units+=" $unit"
 done

@@ -1,0 +1,179 @@
+package dev.mainstay.cli.commands.volumes;
+
+import dev.mainstay.cli.options.ClusterCommand;
+import dev.mainstay.cli.options.Usage;
+import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.restore.RestoreRequest;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.volumes.VolumeOperation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that bind a claim to other data, or delete a copy. */
+final class ChangeCommands {
+  private ChangeCommands() {}
+
+  /** Mutable (filled by picocli). */
+  static final class Timeout {
+    @Option(
+        names = "--timeout",
+        paramLabel = "DURATION",
+        description =
+            "How long to wait for the pods to stop, and to become ready again (default: 5m).")
+    @Nullable String text;
+
+    Duration get() {
+      return text == null
+          ? VolumeOperation.DEFAULT_TIMEOUT
+          : GoDuration.parse(text)
+              .filter(Duration::isPositive)
+              .orElseThrow(() ->
+                  Usage.error(
+                      "--timeout: \"" + text + "\" is not a duration",
+                      "Use a value such as 90s, 5m or 1h."));
+    }
+  }
+
+  @Command(
+      name = "move",
+      description =
+          "Move a volume, and the other volumes of its pods, to another node. Mainstay copies while"
+              + " the pods run, and stops them only for the last changes. The claim is not edited.")
+  static final class Move extends ClusterCommand {
+    @Parameters(paramLabel = "NAMESPACE/CLAIM", description = "The claim.")
+    String claim = "";
+
+    @Option(names = "--to", paramLabel = "NODE", required = true, description = "The new node.")
+    String node = "";
+
+    @Mixin Timeout timeout = new Timeout();
+
+    Move(Session session) {
+      super(session);
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+      ClaimName name = ClaimName.parse(claim);
+      ManagedCluster cluster = options.cluster(session);
+      return options.run(
+          session, cluster, VolumeOperation.move(cluster, name, node, timeout.get()));
+    }
+  }
+
+  @Command(
+      name = "restore",
+      description =
+          "Restore volumes from the bucket, and restart their pods. Mainstay keeps the replaced"
+              + " data until you discard it. A claim that does not exist yet binds to its restored"
+              + " volume when it is created.")
+  static final class Restore extends ClusterCommand {
+    @Parameters(
+        paramLabel = "NAMESPACE/CLAIM",
+        description = "The claims whose backups to restore.")
+    List<String> claims = List.of();
+
+    @Option(
+        names = "--all",
+        description = "Restore each claim of the cluster that has a backup of its files.")
+    boolean all;
+
+    @Option(
+        names = "--backup",
+        paramLabel = "ID|TIME",
+        description =
+            "The ID of a backup, or a time such as 2027-01-31T12:00:00Z for the last backup until"
+                + " then. The default is the latest backup.")
+    String backup = "";
+
+    @Option(
+        names = "--to",
+        paramLabel = "NODE",
+        description =
+            "The node for the data. The default is its current node, or else a suitable one.")
+    String node = "";
+
+    @Option(
+        names = "--as",
+        paramLabel = "NAMESPACE/CLAIM",
+        description = "Restore into this claim instead, and create it if it is missing.")
+    @Nullable String as;
+
+    @Mixin Timeout timeout = new Timeout();
+
+    Restore(Session session) {
+      super(session);
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+      if (all != claims.isEmpty()) {
+        throw Usage.error(
+            "restore needs either claims or --all",
+            "Name the claims as NAMESPACE/CLAIM, or pass only --all.");
+      }
+      RestoreRequest request =
+          new RestoreRequest(
+              claims.stream().map(ClaimName::parse).toList(),
+              backup,
+              node,
+              Optional.ofNullable(as).map(ClaimName::parse));
+      ManagedCluster cluster = options.cluster(session);
+      return options.runDestructive(
+          session, cluster, VolumeOperation.restore(cluster, request, timeout.get()));
+    }
+  }
+
+  @Command(
+      name = "undo",
+      description =
+          "Return a claim to the data that a restore has replaced, or cancel its unfinished move or"
+              + " restore.")
+  static final class Undo extends ClusterCommand {
+    @Parameters(paramLabel = "NAMESPACE/CLAIM", description = "The claim.")
+    String claim = "";
+
+    @Mixin Timeout timeout = new Timeout();
+
+    Undo(Session session) {
+      super(session);
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+      ClaimName name = ClaimName.parse(claim);
+      ManagedCluster cluster = options.cluster(session);
+      return options.runDestructive(
+          session, cluster, VolumeOperation.undo(cluster, name, timeout.get()));
+    }
+  }
+
+  @Command(
+      name = "discard",
+      description =
+          "Delete the copies of a volume that are not in use, such as the data that a restore has"
+              + " replaced.")
+  static final class Discard extends ClusterCommand {
+    @Parameters(paramLabel = "NAMESPACE/CLAIM", description = "The claim.")
+    String claim = "";
+
+    Discard(Session session) {
+      super(session);
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+      ClaimName name = ClaimName.parse(claim);
+      ManagedCluster cluster = options.cluster(session);
+      return options.runDestructive(session, cluster, VolumeOperation.discard(cluster, name));
+    }
+  }
+}

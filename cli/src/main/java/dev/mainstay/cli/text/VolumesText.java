@@ -1,0 +1,56 @@
+package dev.mainstay.cli.text;
+
+import dev.mainstay.cluster.volumes.Sizes;
+import dev.mainstay.cluster.volumes.backup.VolumeBackups;
+import dev.mainstay.cluster.volumes.status.VolumeList;
+import dev.mainstay.model.Message;
+
+/** Volumes and their backups as tables. */
+public final class VolumesText {
+  private VolumesText() {}
+
+  public static Message table(VolumeList list) {
+    Table table = new Table("CLAIM", "NODE", "SIZE", "POLICY", "LAST BACKUP");
+    StringBuilder copies = new StringBuilder();
+    for (VolumeList.Entry volume : list.volumes()) {
+      table.row(
+          volume.claim(),
+          volume.node().isEmpty() ? "-" : volume.node(),
+          volume.bytes().map(Sizes::text).orElse("-"),
+          volume.policy(),
+          volume
+              .lastBackup()
+              .map(backup -> backup.time().toString())
+              .orElse(volume.backups().equals("off") ? "off" : "none"));
+      volume
+          .copies()
+          .forEach(copy ->
+              copies
+                  .append("\n")
+                  .append(volume.claim())
+                  .append(" has an unused copy in ")
+                  .append(copy));
+    }
+    return ProblemText.below(
+        list.volumes().isEmpty()
+            ? "The add-on local-storage has no volumes."
+            : table.toString().stripTrailing() + copies,
+        list.problems());
+  }
+
+  public static Message table(VolumeBackups.Result result) {
+    Table table = new Table("CLAIM", "ID", "TIME", "SIZE", "KIND");
+    result
+        .backups()
+        .forEach(backup ->
+            table.row(
+                backup.claim(),
+                backup.id(),
+                backup.time().toString(),
+                Sizes.text(backup.bytes()),
+                backup.kind()));
+    return ProblemText.below(
+        result.backups().isEmpty() ? "No backups." : table.toString().stripTrailing(),
+        result.problems());
+  }
+}

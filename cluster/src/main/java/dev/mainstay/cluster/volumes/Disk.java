@@ -1,0 +1,66 @@
+package dev.mainstay.cluster.volumes;
+
+import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.model.NodeSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The disk on which a node keeps volumes.
+ *
+ * @param machine as {@code uname -m} prints it
+ * @param rsync the digest of the installed archive; may be empty
+ * @param room the bytes that can be added before the disk is full, or the kubelet evicts pods
+ * @param directories in the order of the query
+ */
+public record Disk(String machine, String rsync, long room, List<Directory> directories) {
+  /** The kubelet's default threshold for the file system of images. */
+  private static final double RESERVE = 0.15;
+
+  /** {@code identity} is empty if the directory is missing. */
+  public record Directory(long bytes, String identity) {}
+
+  /** Throws a {@link Failure} if the node cannot be inspected. */
+  public static Disk query(
+      RemoteScripts remote, NodeSpec node, String parent, List<String> directories)
+      throws InterruptedException {
+    Map<String, List<String>> lines =
+        KeyedLines.parse(
+            remote.read(
+                node,
+                "measuring volumes",
+                "volumes/inspect",
+                Stream.concat(Stream.of(parent), directories.stream()).toList(),
+                Duration.ofMinutes(30)));
+    Function<String, String> value = key -> lines.getOrDefault(key, List.of("")).getFirst();
+    long[] space =
+        Stream.of(value.apply("space").split(" ", -1)).mapToLong(Long::parseLong).toArray();
+    return new Disk(
+        value.apply("machine"),
+        value.apply("rsync"),
+        Math.max(0, space[0] - (lines.containsKey("shared") ? (long) (space[1] * RESERVE) : 0))
+            * space[2],
+        lines.getOrDefault("directory", List.of()).stream()
+            .map(line -> (line + " ").split(" ", 2))
+            .map(words -> new Directory(Long.parseLong(words[0]), words[1].strip()))
+            .toList());
+  }
+
+  /** The same if only the directories matter. */
+  public static Disk query(RemoteScripts remote, NodeSpec node, List<String> directories)
+      throws InterruptedException {
+    return query(remote, node, "/", directories);
+  }
+
+  public long bytes() {
+    return directories.stream().mapToLong(Directory::bytes).sum();
+  }
+
+  public List<String> identities() {
+    return directories.stream().map(Directory::identity).toList();
+  }
+}

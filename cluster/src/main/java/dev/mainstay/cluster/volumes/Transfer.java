@@ -1,0 +1,283 @@
+package dev.mainstay.cluster.volumes;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.controller.volumes.Backup;
+import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.Problem;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Gives claims other directories, usually on another node. A ConfigMap stores it from before the
+ * first change until the unused directories are deleted. While a PersistentVolume is absent, only
+ * this record knows where its data is. It is a stored format.
+ *
+ * @param started in seconds since the epoch
+ * @param source the Node of the old directories; empty if the claims had no volumes
+ * @param target the Node of the new directories; empty until one is chosen
+ * @param awaitsPod whether a pod was ready before it was stopped
+ */
+public record Transfer(
+    String id,
+    long started,
+    Kind kind,
+    Stage stage,
+    String source,
+    String target,
+    boolean awaitsPod,
+    List<Item> items) {
+  private static final String LABEL = "mainstay.dev/volume-transfer";
+  private static final String NAMESPACE = "kube-system";
+
+  /** Lists all records. */
+  public static final ApiRequest LIST =
+      ApiRequest.get(ApiKind.CONFIG_MAP.path(NAMESPACE)).with("labelSelector", LABEL);
+
+  /** Where the data in the new directories comes from. */
+  public enum Kind {
+    MOVE,
+    RESTORE,
+    /** The claims return to the directories of an earlier transfer. */
+    UNDO,
+    /** A restore after the loss of the source. */
+    RECOVERY,
+    /** The source is lost, and the claims are deleted. */
+    DISCARD;
+
+    public boolean followsLoss() {
+      return this == RECOVERY || this == DISCARD;
+    }
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** How far it is. */
+  public enum Stage {
+    /** The claims have their old volumes. */
+    COPYING,
+    /** Volumes may be absent. Once a new volume exists, all new directories are complete. */
+    SWITCHING,
+    /** The claims have their new volumes, but no pod has started yet. */
+    BOUND,
+    /** It is finished, and the old directories stay until the user discards them. */
+    KEPT,
+    /** It is finished, and the old directories are not usable. Only their deletion is left. */
+    LEFTOVER
+  }
+
+  /**
+   * One claim.
+   *
+   * @param volume its old PersistentVolume, or one without a path if it had none
+   * @param identity of the old directory, in a move
+   * @param directory the new one
+   */
+  public record Item(JsonNode volume, String identity, String directory, Optional<Origin> origin) {
+    public LocalVolume old() {
+      return new LocalVolume(volume);
+    }
+
+    public ClaimName claim() {
+      return ClaimName.of(old());
+    }
+  }
+
+  /**
+   * The backup that fills a new directory.
+   *
+   * @param claim the claim whose backup it is
+   * @param path what the snapshot contains
+   * @param createsClaim whether the restore also creates the claim of its item
+   */
+  public record Origin(String claim, Backup backup, String path, boolean createsClaim) {}
+
+  public Transfer {
+    items = List.copyOf(items);
+  }
+
+  /** A new transfer. Its new directories are in {@code parent}. */
+  public static Transfer of(
+      Kind kind, String target, String parent, List<Item> items, Instant now) {
+    String id = UUID.randomUUID().toString().substring(0, 8);
+    List<Item> placed =
+        items.stream()
+            .map(item ->
+                new Item(
+                    PersistentVolumes.withoutState(item.volume()),
+                    item.identity(),
+                    parent + "/" + directoryName(item.old()) + "." + id,
+                    item.origin()))
+            .toList();
+    return new Transfer(
+        id,
+        now.getEpochSecond(),
+        kind,
+        Stage.COPYING,
+        items.getFirst().old().node(),
+        target,
+        false,
+        placed);
+  }
+
+  private static String directoryName(LocalVolume volume) {
+    String name = volume.name() + "_" + volume.namespace() + "_" + volume.claimName();
+    return name.substring(0, Math.min(name.length(), 200));
+  }
+
+  /** Reads the result of {@link #LIST}, oldest first. An unreadable record fails the query. */
+  public static List<Transfer> parse(List<JsonNode> configMaps) {
+    try {
+      return configMaps.stream()
+          .map(map ->
+              JsonMapper.shared().readValue(Fields.text(map, "/data/transfer"), Transfer.class))
+          .sorted(Comparator.comparingLong(Transfer::started))
+          .toList();
+    } catch (JacksonException unreadable) {
+      throw Queries.failed(
+          "the moves of volumes",
+          "a ConfigMap with the label "
+              + LABEL
+              + " is damaged, or a newer version of Mainstay has written it");
+    }
+  }
+
+  /** Creates or replaces the record. */
+  public ApiRequest save() {
+    ObjectNode map =
+        JsonMapper.shared().createObjectNode().put("apiVersion", "v1").put("kind", "ConfigMap");
+    map.putObject("metadata").put("name", name()).putObject("labels").put(LABEL, "true");
+    map.putObject("data").put("transfer", JsonMapper.shared().writeValueAsString(this));
+    return ApiRequest.patch(path(), "apply-patch+yaml", map)
+        .with("fieldManager", "mainstay")
+        .with("force", "true");
+  }
+
+  public ApiRequest delete() {
+    return ApiRequest.delete(path());
+  }
+
+  private String name() {
+    return "mainstay-volume-" + id;
+  }
+
+  private String path() {
+    return ApiKind.CONFIG_MAP.path(NAMESPACE, name());
+  }
+
+  public Transfer at(Stage other) {
+    return new Transfer(id, started, kind, other, source, target, awaitsPod, items);
+  }
+
+  public Transfer to(String node) {
+    return new Transfer(id, started, kind, stage, source, node, awaitsPod, items);
+  }
+
+  public Transfer awaitingPod(boolean awaits) {
+    return new Transfer(id, started, kind, stage, source, target, awaits, items);
+  }
+
+  /** The same record for the way back, from {@code current} to the old directories. */
+  public Transfer reversed(Kind other, Function<Item, JsonNode> current) {
+    List<Item> back =
+        items.stream()
+            .map(item ->
+                new Item(
+                    PersistentVolumes.withoutState(current.apply(item)),
+                    "",
+                    item.old().path(),
+                    Optional.empty()))
+            .toList();
+    return new Transfer(
+        id, started, other, Stage.COPYING, back.getFirst().old().node(), source, awaitsPod, back);
+  }
+
+  /** The new PersistentVolume of {@code item}. */
+  public JsonNode next(Item item) {
+    return PersistentVolumes.at(item.volume(), target, item.directory());
+  }
+
+  public List<ClaimName> claims() {
+    return items.stream().map(Item::claim).toList();
+  }
+
+  public List<String> oldDirectories() {
+    return items.stream().map(item -> item.old().path()).filter(path -> !path.isEmpty()).toList();
+  }
+
+  public List<String> newDirectories() {
+    return items.stream().map(Item::directory).toList();
+  }
+
+  /** Whether the claims no longer depend on this transfer. */
+  public boolean hasFinished() {
+    return stage == Stage.KEPT || stage == Stage.LEFTOVER;
+  }
+
+  /** Whether it is unfinished, and needs {@code node}. */
+  public boolean needs(String node) {
+    return !hasFinished() && (source.equals(node) || target.equals(node));
+  }
+
+  /** A noun phrase, such as {@code the unfinished move of shop/data}. */
+  public String describe() {
+    return (hasFinished()
+            ? (stage == Stage.KEPT ? "the kept" : "an unused") + " copy of "
+            : "the unfinished " + kind.word() + " of ")
+        + ClaimName.join(claims());
+  }
+
+  /** The problem of an unfinished transfer. */
+  public Problem unfinished(ClusterSpec spec) {
+    String claim = claims().getFirst().toString();
+    String resume =
+        switch (kind) {
+          case MOVE -> "volumes move " + claim + " --to " + VolumeContext.shortName(spec, target);
+          case RESTORE ->
+              items
+                  .getFirst()
+                  .origin()
+                  .map(Origin::claim)
+                  .filter(from -> !from.equals(claim))
+                  .map(from -> "volumes restore " + from + " --as " + claim)
+                  .orElse("volumes restore " + claim);
+          case UNDO -> "volumes undo " + claim;
+          case RECOVERY, DISCARD -> "apply";
+        };
+    return Problem.warning(
+        VolumeError.VOLUME_TRANSFER_UNFINISHED,
+        ClaimName.join(claims()),
+        "its "
+            + kind.word()
+            + " is unfinished"
+            + (stage == Stage.SWITCHING ? ", so its pods may be unable to start" : ""),
+        Message.of(
+            "Unless that run is still active, run %s to finish it, or %s to go back.",
+            mainstay(resume),
+            mainstay("volumes " + (kind == Kind.UNDO ? "discard " : "undo ") + claim)));
+  }
+
+  /** Refuses another change of its claims or its nodes. */
+  public Failure refusal(ClusterSpec spec) {
+    Problem problem = unfinished(spec);
+    return new Failure.Refused(problem.code(), problem.where(), problem.what(), problem.remedy());
+  }
+}

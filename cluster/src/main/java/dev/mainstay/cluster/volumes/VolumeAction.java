@@ -1,0 +1,23 @@
+package dev.mainstay.cluster.volumes;
+
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.engine.Apply.Progress;
+import java.util.List;
+
+/** A step that changes volumes. It can be part of an apply, or of a plan of its own. */
+public interface VolumeAction extends RunnableAction {
+  void run(VolumeContext context, Progress progress) throws InterruptedException;
+
+  /** The claims that no longer depend on their node after this step. */
+  List<ClaimName> claims();
+
+  @Override
+  default boolean run(StepContext context, Progress progress) throws InterruptedException {
+    run(
+        VolumeContext.of(
+            context.spec(), context.facts(), context.remote(), context.observe().clock()),
+        progress);
+    return true;
+  }
+}

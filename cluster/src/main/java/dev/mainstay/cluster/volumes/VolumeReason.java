@@ -1,0 +1,18 @@
+package dev.mainstay.cluster.volumes;
+
+import dev.mainstay.cluster.plan.Autonomy;
+import dev.mainstay.cluster.plan.ClusterReason;
+
+/** Why a plan changes a volume. */
+public enum VolumeReason implements ClusterReason {
+  VOLUME_CHANGE_ASKED,
+  /** Its node leaves the cluster. */
+  VOLUME_ON_LEAVING_NODE,
+  /** Its node is dead, and its annotation says what to do. */
+  VOLUME_ON_DEAD_NODE;
+
+  @Override
+  public Autonomy autonomy() {
+    return this == VOLUME_ON_DEAD_NODE ? Autonomy.ALWAYS : Autonomy.NEVER;
+  }
+}

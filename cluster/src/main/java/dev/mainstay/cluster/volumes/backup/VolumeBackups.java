@@ -1,0 +1,192 @@
+package dev.mainstay.cluster.volumes.backup;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.etcd.bucket.Bucket;
+import dev.mainstay.cluster.etcd.bucket.BucketAccess;
+import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.ClusterVolumes;
+import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.cluster.volumes.Volume;
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.VolumeError;
+import dev.mainstay.controller.volumes.BackupState;
+import dev.mainstay.controller.volumes.ClaimOptions;
+import dev.mainstay.controller.volumes.Snapshot;
+import dev.mainstay.engine.FanOut;
+import dev.mainstay.model.BucketSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.file.VolumeBackupKeys;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Creates and lists backups through the nodes, which have restic and the password. */
+public record VolumeBackups(VolumeContext context) {
+  private static final int PARALLEL_LISTINGS = 4;
+
+  /** The backups that were made or found, and the claims for which that failed. */
+  public record Result(List<BackupInfo> backups, List<Problem> problems) {}
+
+  /** Throws {@link Failure.Usage} if the cluster file has no volume backups. */
+  public VolumeBackups {
+    if (VolumeBackupKeys.of(context.spec()).isEmpty()) {
+      throw new Failure.Usage(
+          VolumeError.VOLUME_BACKUP_SETTINGS_INVALID,
+          "the cluster file has no key `volumes.backup`",
+          Message.of("Add the key, and run %s.", mainstay("apply")));
+    }
+  }
+
+  /**
+   * Backs up {@code claims}, or all volumes if there are none. Each node works on one at a time.
+   */
+  public Result create(List<ClaimName> claims) throws InterruptedException {
+    ClusterVolumes volumes = context.volumes();
+    List<Volume> wanted =
+        claims.isEmpty()
+            ? volumes.bound().stream().filter(volume -> volume.options().hasBackups()).toList()
+            : claims.stream().map(volumes::require).toList();
+    Map<String, List<Volume>> byNode = wanted.stream().collect(Collectors.groupingBy(Volume::node));
+    Map<String, BackupState> states = new HashMap<>();
+    FanOut.map(byNode.values(), this::runAgent).forEach(states::putAll);
+    Result result = new Result(new ArrayList<>(), new ArrayList<>());
+    for (Volume volume : wanted) {
+      BackupState state =
+          states.getOrDefault(
+              volume.local().claim(),
+              new BackupState(
+                  "",
+                  Optional.empty(),
+                  "the claim was deleted or moved, or has the annotation "
+                      + ClaimOptions.BACKUP
+                      + ": off"));
+      if (state.error().isEmpty()) {
+        state
+            .last()
+            .ifPresent(backup -> result.backups().add(BackupInfo.of(volume.claim(), backup)));
+      } else {
+        result.problems().add(failure(context, volume, state.error()));
+      }
+    }
+    // Such a claim may have no volume at the moment.
+    volumes.transfers().stream()
+        .filter(transfer -> claims.isEmpty() && transfer.stage() == Transfer.Stage.SWITCHING)
+        .forEach(transfer -> result.problems().add(transfer.refusal(context.spec()).asProblem()));
+    return result;
+  }
+
+  private Map<String, BackupState> runAgent(List<Volume> ofNode) throws InterruptedException {
+    List<String> claims = ofNode.stream().map(volume -> volume.local().claim()).toList();
+    Map<String, BackupState> states = new HashMap<>();
+    try {
+      states.putAll(
+          BackupState.parse(
+              context
+                  .remote()
+                  .run(
+                      context.require(ofNode.getFirst().node()),
+                      "backing up volumes",
+                      "volumes/backup/now",
+                      claims,
+                      Duration.ofDays(1))));
+      states.keySet().retainAll(claims);
+    } catch (Failure failed) {
+      claims.forEach(
+          claim -> states.put(claim, new BackupState("", Optional.empty(), failed.what())));
+    }
+    return states;
+  }
+
+  /** The error of a backup that has failed. */
+  public static Problem failure(VolumeContext context, Volume volume, String why) {
+    return Problem.error(
+        VolumeError.VOLUME_BACKUP_FAILED,
+        volume.claim().toString(),
+        "its last backup failed: " + why,
+        Message.of(
+            "Fix the cause, then run %s. For the details of a scheduled backup, run %s.",
+            mainstay("volumes backup " + volume.claim()),
+            mainstay("logs " + context.shortName(volume.node()) + " volume-backup")));
+  }
+
+  /** The backups of {@code claims}, or of all claims in the bucket if there are none. */
+  public Result list(List<ClaimName> claims) throws InterruptedException {
+    Result result = new Result(new ArrayList<>(), Collections.synchronizedList(new ArrayList<>()));
+    FanOut.map(
+            claims.isEmpty() ? claimsInBucket(result.problems()) : claims,
+            PARALLEL_LISTINGS,
+            claim -> {
+              try {
+                return of(claim).reversed().stream()
+                    .flatMap(snapshot -> snapshot.backup().stream())
+                    .map(backup -> BackupInfo.of(claim, backup))
+                    .toList();
+              } catch (Failure.Failed unreadable) {
+                result.problems().add(unreadable.asProblem());
+                return List.<BackupInfo>of();
+              }
+            })
+        .forEach(result.backups()::addAll);
+    return result;
+  }
+
+  private List<ClaimName> claimsInBucket(List<Problem> problems) throws InterruptedException {
+    BucketSpec spec = VolumeBackupKeys.of(context.spec()).orElseThrow().bucket();
+    try (Bucket bucket =
+        new Bucket(new BucketAccess(spec, BackupFiles.BUCKET_KEY), Clock.systemUTC())) {
+      List<String> names = new ArrayList<>();
+      for (String namespace : bucket.directories("")) {
+        bucket
+            .directories(namespace)
+            .forEach(directory -> names.add(directory.replaceFirst("/$", "")));
+      }
+      return names.stream().filter(ClaimName::isValid).sorted().map(ClaimName::parse).toList();
+    } catch (Failure.Failed | Failure.InvalidFile unlisted) {
+      problems.add(
+          Problem.warning(
+              unlisted.code(),
+              "volumes.backup.s3",
+              "only the claims of this cluster are listed: " + unlisted.what(),
+              unlisted.remedy()));
+      return context.volumes().bound().stream().map(Volume::claim).toList();
+    }
+  }
+
+  /** The complete backups of {@code claim}, oldest first. Any running node can list them. */
+  public List<Snapshot> of(ClaimName claim) {
+    String subject = "the backups of " + claim;
+    // A master is less likely to be compromised, and to be the node that was lost.
+    List<NodeSpec> nodes =
+        Stream.concat(context.spec().masters().stream(), context.spec().workers().stream())
+            .limit(5)
+            .toList();
+    String output =
+        new Queries(context.remote())
+            .require(
+                nodes,
+                subject,
+                "volumes/backup/snapshots",
+                List.of(claim.toString()),
+                Duration.ofMinutes(2));
+    try {
+      return Snapshot.parse(output).stream()
+          .filter(snapshot -> snapshot.backup().isPresent())
+          .toList();
+    } catch (IllegalArgumentException | DateTimeParseException unreadable) {
+      throw Queries.failed(subject, "the output of restic is unreadable");
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package dev.mainstay.cluster.volumes.backup;
+
+import dev.mainstay.cluster.etcd.bucket.Bucket;
+import dev.mainstay.cluster.etcd.bucket.BucketAccess;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.NodeFiles;
+import dev.mainstay.cluster.pipeline.PlanInput;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.volumes.VolumeError;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.model.BuiltInAddon;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.VolumeBackupSpec;
+import dev.mainstay.model.file.VolumeBackupKeys;
+import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+
+/** The {@code volumes.backup} key. */
+public final class VolumeBackupsFeature implements Feature {
+  @Override
+  public List<String> paths() {
+    return List.of(BackupFiles.SECRETS, BackupFiles.CA);
+  }
+
+  @Override
+  public NodeFiles files(ClusterSpec spec) {
+    return BackupFiles.of(spec, System.getenv());
+  }
+
+  /** A plan needs the secrets. */
+  @Override
+  public List<Problem> preflight(Hosts hosts, ClusterState cluster, Purpose purpose) {
+    ClusterSpec spec = cluster.spec();
+    try {
+      VolumeBackupKeys.of(spec)
+          .ifPresent(backup -> BackupFiles.secrets(spec, backup, System.getenv()));
+    } catch (Failure.InvalidFile unusable) {
+      if (purpose == Purpose.PLAN) {
+        throw unusable;
+      }
+      return List.of(unusable.asProblem().asWarning());
+    }
+    return spec.get(VolumeBackupKeys.VOLUMES).isPresent() && !spec.has(BuiltInAddon.LOCAL_STORAGE)
+        ? List.of(
+            Problem.warning(
+                VolumeError.VOLUME_BACKUP_SETTINGS_INVALID,
+                "volumes.backup",
+                "has no effect without the add-on local-storage",
+                "Add `local-storage: {}` under `addons`, or remove the key."))
+        : List.of();
+  }
+
+  /** Only a warning: the nodes may reach a bucket that this machine does not. */
+  @Override
+  public List<Problem> review(Hosts hosts, PlanInput input, Plan<Action> plan)
+      throws InterruptedException {
+    Optional<VolumeBackupSpec> backup = VolumeBackupKeys.of(input.spec());
+    if (backup.isEmpty()
+        || plan.steps().stream()
+            .flatMap(step -> step.action().writtenFiles().stream())
+            .noneMatch(file -> file.path().equals(BackupFiles.SECRETS))) {
+      return List.of();
+    }
+    try (Bucket bucket =
+        new Bucket(
+            new BucketAccess(backup.get().bucket(), BackupFiles.BUCKET_KEY), Clock.systemUTC())) {
+      bucket.check();
+      return List.of();
+    } catch (Failure.Failed unusable) {
+      return List.of(unusable.asProblem().asWarning());
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package dev.mainstay.cluster.volumes.loss;
+
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.Pods;
+import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.cluster.volumes.VolumeAction;
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.VolumeError;
+import dev.mainstay.cluster.volumes.transfer.ClaimPods;
+import dev.mainstay.cluster.volumes.transfer.Rebind;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Wait;
+import dev.mainstay.model.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Deletes the claims of a replica, and then its pods, so that its controller rebuilds it. A
+ * controller that sees only some of the claims gone, or a pending pod, waits forever.
+ */
+public record DiscardVolumes(Transfer transfer) implements VolumeAction {
+  @Override
+  public List<ClaimName> claims() {
+    return transfer.claims();
+  }
+
+  @Override
+  public void run(VolumeContext context, Progress progress) throws InterruptedException {
+    // The provisioner could not clean up on a dead node.
+    new Rebind(context).hold(transfer);
+    // The new claims may have the same names.
+    context.change(transfer.items().stream().map(DiscardVolumes::deletion).toList(), 404, 409);
+    context
+        .remote()
+        .waitUpTo(StepContext.API_DEADLINE)
+        .reporting(progress::at)
+        .until(() -> deleteOldPods(context))
+        .orThrow(why ->
+            new Failure.Failed(
+                VolumeError.VOLUME_TRANSFER_FAILED,
+                ClaimName.join(claims()),
+                why,
+                "Check the finalizers of the claim and of its pods, then run the same command"
+                    + " again."));
+    Timeline.add(
+        context,
+        "volumes discard",
+        "Discarded %s after the loss of %s. Its application rebuilds the replica."
+            .formatted(ClaimName.join(claims()), context.shortName(transfer.source())));
+    context.forget(transfer);
+  }
+
+  private static ApiRequest deletion(Transfer.Item item) {
+    ObjectNode options = JsonMapper.shared().createObjectNode();
+    options.putObject("preconditions").put("uid", item.old().claimUid());
+    return ApiRequest.send("DELETE", item.claim().path(), options);
+  }
+
+  /** The pods are listed first, because a controller creates the claims before their pod. */
+  private Wait.Result<Boolean> deleteOldPods(VolumeContext context) throws InterruptedException {
+    ClaimPods pods = new ClaimPods(context, transfer);
+    List<JsonNode> waiting =
+        pods.list().stream()
+            .filter(pod -> List.of("", transfer.source()).contains(Pods.node(pod)))
+            .toList();
+    List<ClaimName> terminating = new ArrayList<>();
+    List<ClaimName> unusable = new ArrayList<>();
+    for (Transfer.Item item : transfer.items()) {
+      String uid =
+          context
+              .find(item.claim().path())
+              .map(claim -> Fields.text(claim, "/metadata/uid"))
+              .orElse("");
+      if (uid.equals(item.old().claimUid())) {
+        terminating.add(item.claim());
+      }
+      if (uid.isEmpty() || uid.equals(item.old().claimUid())) {
+        unusable.add(item.claim());
+      }
+    }
+    List<JsonNode> old = Pods.using(unusable, waiting);
+    pods.deleteNow(old);
+    return terminating.isEmpty() && old.isEmpty()
+        ? Wait.done()
+        : Wait.pending(
+            terminating.isEmpty()
+                ? "the old pods are not deleted yet"
+                : "these claims are not deleted yet: " + ClaimName.join(terminating));
+  }
+}

@@ -1,0 +1,158 @@
+package dev.mainstay.cluster.volumes.removal;
+
+import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.Milestone;
+import dev.mainstay.cluster.pipeline.Observation;
+import dev.mainstay.cluster.pipeline.PlanInput;
+import dev.mainstay.cluster.pipeline.PlanTask;
+import dev.mainstay.cluster.pipeline.Planning;
+import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.cluster.pipeline.StatusProbe;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.VolumeError;
+import dev.mainstay.cluster.volumes.VolumePlan;
+import dev.mainstay.cluster.volumes.VolumeReason;
+import dev.mainstay.cluster.volumes.move.PlanMoves;
+import dev.mainstay.cluster.volumes.status.VolumeHealth;
+import dev.mainstay.model.BuiltInAddon;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Saves the volumes of the add-on local-storage from the nodes that leave, and reports their
+ * problems.
+ */
+public final class VolumesFeature implements Feature {
+  private static final String RELEASE = "volumes/release";
+  private static final String RECOVER = "volumes/recover";
+
+  @Override
+  public void observe(Observation observation) throws InterruptedException {
+    PlanInput input = observation.input();
+    // The volumes outlive the add-on.
+    if (input.facts().api().isPresent()
+        && Stream.concat(Stream.of(input.spec()), input.facts().recorded().stream())
+            .anyMatch(spec -> spec.has(BuiltInAddon.LOCAL_STORAGE))) {
+      observation.record(new FindVolumeSteps(observation).find());
+    }
+  }
+
+  /** A step cannot show the size, which changes between the plan and its approval. */
+  @Override
+  public List<Problem> warnings(PlanInput input) {
+    return input.find(VolumeSteps.class).stream()
+        .flatMap(steps -> steps.moves().stream())
+        .filter(move -> !move.part().note().isEmpty())
+        .map(move ->
+            Problem.warning(
+                VolumeError.VOLUME_WILL_MOVE,
+                move.part().node(),
+                move.part().note(),
+                "No action is needed."))
+        .toList();
+  }
+
+  @Override
+  public List<PlanTask> tasks() {
+    return List.of(
+        task(
+                Section.START,
+                (plan, steps) ->
+                    addInTurn(
+                        plan,
+                        RELEASE,
+                        steps.releases(),
+                        VolumeReason.VOLUME_ON_DEAD_NODE,
+                        Set.of()))
+            .phase(
+                RELEASE,
+                "follow the annotations of volumes on dead nodes",
+                Milestone.VOLUMES_SAVED),
+        task(
+                Section.START,
+                (plan, steps) ->
+                    addInTurn(
+                        plan,
+                        PlanMoves.PHASE,
+                        steps.moves().stream().map(VolumesFeature::cordoning).toList(),
+                        VolumeReason.VOLUME_ON_LEAVING_NODE,
+                        Set.of()))
+            .phase(PlanMoves.PHASE, PlanMoves.TITLE, Milestone.VOLUMES_SAVED),
+        task(
+                Section.SPARES,
+                (plan, steps) ->
+                    addInTurn(
+                        plan,
+                        RECOVER,
+                        steps.recoveries(),
+                        VolumeReason.VOLUME_ON_DEAD_NODE,
+                        plan.after(
+                            Milestone.VOLUMES_SAVED,
+                            Milestone.NODES_REMOVED,
+                            Milestone.NODES_UPDATED,
+                            Milestone.HOSTS_PREPARED,
+                            Milestone.MASTERS_JOINED,
+                            Milestone.WORKERS_JOINED)))
+            .phase(RECOVER, "restore the volumes of dead nodes"));
+  }
+
+  private static PlanTask task(Section section, BiConsumer<Planning, VolumeSteps> addSteps) {
+    return new PlanTask(
+        section,
+        plan ->
+            plan.input().find(VolumeSteps.class).ifPresent(steps -> addSteps.accept(plan, steps)));
+  }
+
+  private static VolumePlan.Part cordoning(VolumeSteps.Move move) {
+    VolumePlan.Part part = move.part();
+    return new VolumePlan.Part(
+        part.node(),
+        part.what(),
+        "",
+        part.disrupts(),
+        new VolumeSteps.CordonAndMove(move.source(), part.action()));
+  }
+
+  private static void addInTurn(
+      Planning plan,
+      String phase,
+      List<VolumePlan.Part> parts,
+      VolumeReason reason,
+      Set<String> after) {
+    plan.draft()
+        .addAll(
+            phase,
+            VolumePlan.inTurn(phase, parts, reason).stream()
+                .map(step -> step.alsoAfter(after))
+                .toList());
+  }
+
+  @Override
+  public StatusProbe statusProbe(Hosts hosts, Clock clock) {
+    return (cluster, _) -> {
+      if (!cluster.spec().has(BuiltInAddon.LOCAL_STORAGE) || cluster.facts().api().isEmpty()) {
+        return new StatusProbe.Findings(List.of());
+      }
+      VolumeContext context =
+          new VolumeContext(
+              cluster.spec(),
+              new RemoteScripts(hosts),
+              Observe.ready(cluster.spec(), cluster.facts().hosts()),
+              List.of(),
+              clock);
+      try {
+        return new StatusProbe.Findings(new VolumeHealth(context).problems(context.volumes()));
+      } catch (Failure unknown) {
+        return new StatusProbe.Findings(List.of(unknown.asProblem().asWarning()));
+      }
+    };
+  }
+}

@@ -1,0 +1,48 @@
+package dev.mainstay.cluster.volumes.restore;
+
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.cluster.volumes.VolumeAction;
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.transfer.RunTransfer;
+import dev.mainstay.controller.volumes.Backup;
+import dev.mainstay.engine.Apply.Progress;
+import java.time.Duration;
+import java.util.List;
+
+/** Restores the backups of {@code transfer}. {@code timeout} is the limit of each wait for pods. */
+public record RestoreVolumes(Transfer transfer, Duration timeout) implements VolumeAction {
+  @Override
+  public List<ClaimName> claims() {
+    return transfer.claims();
+  }
+
+  @Override
+  public void run(VolumeContext context, Progress progress) throws InterruptedException {
+    new RunTransfer(context, timeout).run(transfer, report -> download(context, report), progress);
+  }
+
+  private void download(VolumeContext context, Progress progress) throws InterruptedException {
+    for (Transfer.Item item : transfer.items()) {
+      Transfer.Origin origin = item.origin().orElseThrow();
+      progress.at("restoring the backup " + origin.backup().shortId() + " of " + origin.claim());
+      String parent =
+          origin.backup().kind() == Backup.Kind.DUMP
+              ? ""
+              : origin.path().replaceFirst("/[^/]*$", "");
+      context
+          .remote()
+          .run(
+              context.require(transfer.target()),
+              "restoring a volume",
+              "volumes/backup/restore",
+              List.of(origin.claim(), origin.backup().id(), item.directory(), parent),
+              Duration.ofDays(1));
+    }
+  }
+
+  /** The size of the backups of {@code items}. */
+  public static long bytes(List<Transfer.Item> items) {
+    return items.stream().mapToLong(item -> item.origin().orElseThrow().backup().bytes()).sum();
+  }
+}

@@ -1,0 +1,79 @@
+package dev.mainstay.cluster.volumes.transfer;
+
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.cluster.volumes.VolumeAction;
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.VolumeError;
+import dev.mainstay.cluster.volumes.VolumePlan;
+import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Disruption;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+
+/** Deletes the old directories of a transfer that has switched, and then its record. */
+public record DeleteCopy(Transfer transfer) implements VolumeAction {
+  @Override
+  public List<ClaimName> claims() {
+    return transfer.claims();
+  }
+
+  /** The step for this action. */
+  public VolumePlan.Part part(VolumeContext context) {
+    String node = context.shortName(transfer.source());
+    return new VolumePlan.Part(
+        node,
+        (context.node(transfer.source()).isPresent()
+                ? "delete the unused copy of %s on %s: %s"
+                : "forget the unused copy of %s, because %s has left the cluster: %s")
+            .formatted(
+                ClaimName.join(claims()), node, String.join(", ", transfer.oldDirectories())),
+        "",
+        Disruption.NONE,
+        this);
+  }
+
+  @Override
+  public void run(VolumeContext context, Progress progress) throws InterruptedException {
+    Optional<NodeSpec> node = context.node(transfer.source());
+    if (node.isPresent()) {
+      refuseIfInUse(context);
+      context.save(transfer.at(Transfer.Stage.LEFTOVER));
+      progress.at("deleting the old copy");
+      context
+          .remote()
+          .run(
+              node.get(),
+              "deleting the unused copy of a volume",
+              "volumes/delete",
+              transfer.oldDirectories(),
+              Duration.ofHours(12));
+    }
+    context.forget(transfer);
+  }
+
+  /** A person or a restore of etcd may have brought the old volume back. */
+  private void refuseIfInUse(VolumeContext context) {
+    for (JsonNode object :
+        context.lists().items(ApiRequest.get(ApiKind.PERSISTENT_VOLUME.path("")))) {
+      LocalVolume volume = new LocalVolume(object);
+      if (List.of("", transfer.source()).contains(volume.node())
+          && transfer.oldDirectories().stream()
+              .anyMatch(old -> (volume.path() + "/").startsWith(old + "/"))) {
+        throw new Failure.Refused(
+            VolumeError.VOLUME_COPY_KEPT,
+            ClaimName.join(claims()),
+            "%s was not deleted, because the PersistentVolume %s uses it"
+                .formatted(volume.path(), volume.name()),
+            "Delete that volume first, if you no longer need it.");
+      }
+    }
+  }
+}

@@ -1,0 +1,16 @@
+# Removes volume backups from this host.
+# Needs: hosts/delivery/archives units
+
+# Deletes what the stopped service leaves behind.
+forget_volume_backups() {
+  rm -rf /var/lib/mainstay/restic
+  remove_archives restic
+  [ -e /etc/systemd/system/mainstay-node-failover.service ] || remove_node_controller
+}
+
+# After remove_failover, this also deletes the Java runtime and the program that both features share.
+remove_volume_backups() {
+  stop_units mainstay-volume-backup.{timer,service} mainstay-volume-move.service
+  rm -f /etc/systemd/system/{,*.wants/}mainstay-volume-backup.{timer,service} /etc/mainstay/volume-backup.{sh,env,pem}
+  forget_volume_backups
+}

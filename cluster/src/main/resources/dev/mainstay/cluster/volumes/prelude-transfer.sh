@@ -1,0 +1,16 @@
+# Functions for the directories of volumes that move or are restored.
+
+# A script keeps running after Mainstay was killed. The step lock would also delay every inspection of this host.
+wait_for_earlier_copy() {
+  mkdir -p /run/mainstay
+  exec 7> /run/mainstay/volume-copy.lock
+  flock 7
+}
+
+# Prints what tells the directory $1 from an empty one that was created in its place; nothing if it is missing.
+identify() { [ ! -d "$1" ] || stat -L -c %i-%W "$1"; }
+
+# Prints a mount of the directory $1 or of a part of it. Its name contains that of its PersistentVolume, so it is unique.
+find_mount() { grep -hsF -m 1 -e "/${1##*/} " -e "/${1##*/}/" /proc/[0-9]*/mountinfo | head -n 1; }
+
+delete_tree() { rm -rf --one-file-system "${1:?}"; }

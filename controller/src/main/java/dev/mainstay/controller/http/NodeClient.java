@@ -1,0 +1,86 @@
+package dev.mainstay.controller.http;
+
+import dev.mainstay.controller.api.ApiException;
+import dev.mainstay.controller.api.Json;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Reaches the API with the credentials of this node's kubelet. Methods throw {@link ApiException}.
+ */
+public final class NodeClient {
+  private static final int ATTEMPTS = 3;
+
+  private final Transport transport;
+
+  /** {@code credentials} are as in {@link Access#issueCredentials}. */
+  public NodeClient(URI server, Supplier<String> credentials) {
+    transport =
+        new Transport(
+            server,
+            new Access() {
+              @Override
+              public String issueCredentials() {
+                return credentials.get();
+              }
+
+              @Override
+              public void installRole() {}
+            });
+  }
+
+  /** Empty only if the object does not exist. */
+  public Optional<JsonNode> find(String path) {
+    try {
+      return Optional.of(send(Transport.Request.get("read " + path, path)));
+    } catch (ApiException failed) {
+      if (failed.status() == ApiException.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw failed;
+    }
+  }
+
+  /** The path must have a query. */
+  public void list(String path, Consumer<JsonNode> items) {
+    String next = "";
+    do {
+      JsonNode page =
+          send(
+              Transport.Request.get(
+                  "list " + path,
+                  path + "&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8)));
+      page.path("items").forEach(items);
+      next = page.at("/metadata/continue").asString("");
+    } while (!next.isEmpty());
+  }
+
+  public void annotate(String path, String key, String value) {
+    send(
+        new Transport.Request(
+            "annotate " + path,
+            "PATCH",
+            path,
+            "merge-patch+json",
+            Json.write(Map.of("metadata", Map.of("annotations", Map.of(key, value))))));
+  }
+
+  /** Each attempt has a longer timeout, and may reach another master. */
+  private JsonNode send(Transport.Request request) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return Json.read(transport.send(request), JsonNode.class);
+      } catch (ApiException failed) {
+        if (failed.status() != ApiException.NO_RESPONSE || attempt == ATTEMPTS) {
+          throw failed;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package dev.mainstay.controller.volumes;
+
+import dev.mainstay.controller.linux.Programs;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The running containers that mount a volume.
+ *
+ * @param script the command for the steps of {@link AgentSettings#SCRIPT}
+ */
+record Containers(List<Container> all, List<String> script) {
+  /** The script resumes the containers by itself soon after this time. */
+  static final Duration LONGEST_PAUSE = Duration.ofSeconds(60);
+
+  private static final Duration STEP = Duration.ofSeconds(10);
+
+  /** The marker follows only a complete output. A pipeline fails if any of its commands fails. */
+  private static final String DUMP =
+      """
+      shell=sh options=
+      if command -v bash > /dev/null; then shell=bash; fi
+      if $shell -c 'set -o pipefail' 2> /dev/null; then options='-o pipefail'; fi
+      $shell -e $options -c "$1" && printf %s "$2"
+      """;
+
+  /** {@code id} is that of the container runtime. */
+  record Container(String name, String id) {}
+
+  static List<Container> using(LocalVolume volume, List<JsonNode> pods) {
+    List<Container> found = new ArrayList<>();
+    for (JsonNode pod : pods) {
+      List<String> names = volume.namesIn(pod);
+      List<String> mounting =
+          Stream.concat(
+                  pod.at("/spec/containers").valueStream(),
+                  pod.at("/spec/initContainers").valueStream())
+              .filter(container ->
+                  container.path("volumeMounts").findValuesAsString("name").stream()
+                      .anyMatch(names::contains))
+              .map(container -> container.path("name").asString(""))
+              .toList();
+      Stream.concat(
+              pod.at("/status/containerStatuses").valueStream(),
+              pod.at("/status/initContainerStatuses").valueStream())
+          .filter(status -> status.path("state").has("running"))
+          .map(status ->
+              new Container(
+                  status.path("name").asString(""),
+                  status.path("containerID").asString("").replaceFirst(".*://", "")))
+          .filter(container -> mounting.contains(container.name()))
+          .sorted(Comparator.comparing(container -> mounting.indexOf(container.name())))
+          .forEach(found::add);
+    }
+    return found;
+  }
+
+  <T> T whilePaused(Supplier<T> work) {
+    String[] ids = all.stream().map(Container::id).toArray(String[]::new);
+    try {
+      Programs.output(STEP, "", step("pause", ids));
+      return work.get();
+    } finally {
+      Programs.output(STEP, "", step("resume", ids));
+    }
+  }
+
+  /** Runs {@code command} in the container {@code name}, or in the first one if that is empty. */
+  Programs.Input dump(String name, String command) {
+    Container container =
+        all.stream()
+            .filter(one -> name.isEmpty() || one.name().equals(name))
+            .findFirst()
+            .orElseThrow(() ->
+                new IllegalStateException(
+                    "the backup command cannot run, because no running container"
+                        + (name.isEmpty() ? "" : " named " + name)
+                        + " mounts the volume"));
+    return out -> {
+      String marker = UUID.randomUUID().toString();
+      // The errors of the command may contain secrets, so they stay in the log of this node.
+      Process process =
+          new ProcessBuilder(
+                  step("exec", container.id(), "sh", "-c", DUMP, "mainstay", command, marker))
+              .redirectError(ProcessBuilder.Redirect.INHERIT)
+              .start();
+      try (InputStream in = process.getInputStream()) {
+        process.getOutputStream().close();
+        long size = copyWithout(marker.getBytes(StandardCharsets.US_ASCII), in, out);
+        int status = process.onExit().join().exitValue();
+        if (status != 0 || size <= 0) {
+          throw new IllegalStateException(
+              "the backup command "
+                  + (status != 0
+                      ? "failed"
+                      : size < 0 ? "sent a truncated output" : "printed nothing"));
+        }
+      } finally {
+        process.destroyForcibly();
+      }
+    };
+  }
+
+  /** Copies all but the final {@code marker}. Returns the size, or -1 if the marker is missing. */
+  static long copyWithout(byte[] marker, InputStream in, OutputStream out) throws IOException {
+    byte[] buffer = new byte[1 << 16];
+    int held = 0;
+    long size = 0;
+    for (int count; (count = in.read(buffer, held, buffer.length - held)) >= 0; ) {
+      int released = Math.max(0, held + count - marker.length);
+      out.write(buffer, 0, released);
+      size += released;
+      held += count - released;
+      System.arraycopy(buffer, released, buffer, 0, held);
+    }
+    return Arrays.equals(buffer, 0, held, marker, 0, marker.length) ? size : -1;
+  }
+
+  private String[] step(String name, String... arguments) {
+    return Stream.of(script, List.of(name), List.of(arguments))
+        .flatMap(List::stream)
+        .toArray(String[]::new);
+  }
+}

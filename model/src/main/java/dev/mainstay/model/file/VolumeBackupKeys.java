@@ -1,0 +1,127 @@
+package dev.mainstay.model.file;
+
+import static dev.mainstay.model.file.Key.key;
+import static dev.mainstay.model.file.Key.section;
+
+import dev.mainstay.model.BuiltInAddon;
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.EtcdBackupSpec;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.SecretSource;
+import dev.mainstay.model.VolumeBackupSpec;
+import dev.mainstay.model.yaml.YamlFile.Value;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Declares and reads the {@code volumes} keys. */
+public final class VolumeBackupKeys {
+  private static final List<Key<VolumeBackupSpec>> BACKUP =
+      List.of(
+          key(
+                  "every",
+                  Type.either(Type.DURATION, Type.choice(List.of("never"))),
+                  "The interval between the backups of a volume. The minimum is five minutes. With"
+                      + " `never`, only `mainstay volumes backup` creates backups.")
+              .byDefault(GoDuration.text(VolumeBackupSpec.DEFAULT_EVERY))
+              .example(example("\n    every: 6h", ""))
+              .storedAs(backup -> backup.every().map(GoDuration::text).orElse("never")),
+          key("keep", Type.integer(1, 1000), "The number of backups that each volume keeps.")
+              .byDefault(VolumeBackupSpec.DEFAULT_KEEP)
+              .example(example("\n    keep: 28", ""))
+              .storedAs(VolumeBackupSpec::keep),
+          key(
+                  "password",
+                  DeliveryKeys.SECRET,
+                  "The password that encrypts the backups. Specify the value directly, or use"
+                      + " `{env: NAME}` or `{file: PATH}`. Nobody can restore a backup without it.")
+              .required()
+              .onChange(
+                  "The existing backups keep their password, so also choose a new prefix in"
+                      + " `s3.url`.")
+              .storedAs(_ -> Map.of("env", "VOLUMES_PASSWORD")),
+          section(
+                  "s3",
+                  "An S3-compatible bucket. Every node gets its credentials, so they must not be"
+                      + " those of `etcd.backup.s3`.")
+              .required()
+              .containing(
+                  backup -> Optional.of(backup.bucket()),
+                  BucketKeys.of("VOLUMES_S3", more -> example("", more))));
+
+  private static final List<Key<Optional<VolumeBackupSpec>>> KEYS =
+      List.of(
+          section(
+                  "backup",
+                  "Encrypted, incremental [backups of volumes](../tasks/back-up-volumes.md), which"
+                      + " each node makes by itself.")
+              .containing(backup -> backup, BACKUP));
+
+  public static final FeatureKey<Optional<VolumeBackupSpec>> VOLUMES =
+      key("volumes", Type.mapping(KEYS), "Settings for the volumes of the add-on `local-storage`.")
+          .example(example("", ""))
+          .onChange("Mainstay updates the backup service on every node. No backup is deleted.")
+          .readWithFiles(
+              Optional.empty(),
+              (top, fields) -> Optional.of(read(top.section("volumes"), fields)),
+              backup -> Key.write(KEYS, backup));
+
+  private VolumeBackupKeys() {}
+
+  /** The backups of {@code spec}. Without the add-on, the key has no effect. */
+  public static Optional<VolumeBackupSpec> of(ClusterSpec spec) {
+    return spec.get(VOLUMES).filter(_ -> spec.has(BuiltInAddon.LOCAL_STORAGE));
+  }
+
+  private static String example(String moreKeys, String moreBucketKeys) {
+    return """
+    volumes:
+      backup:%s
+        password: {env: VOLUMES_PASSWORD}
+        s3:
+          url: https://s3.example.com/volumes/prefix
+          accessKey: {env: VOLUMES_S3_KEY}
+          secretKey: {env: VOLUMES_S3_SECRET}%s
+    """
+        .formatted(moreKeys, moreBucketKeys);
+  }
+
+  private static Optional<VolumeBackupSpec> read(Section volumes, Fields fields) {
+    Optional<Value> mapping = volumes.get("backup");
+    if (mapping.isEmpty()) {
+      return Optional.empty();
+    }
+    Section backup = volumes.section("backup");
+    Optional<Duration> every = every(backup);
+    int keep = backup.number("keep").orElse(VolumeBackupSpec.DEFAULT_KEEP);
+    Optional<SecretSource> password =
+        fields
+            .required(mapping.get(), backup, "password", "{env: VOLUMES_PASSWORD}")
+            .flatMap(fields::secret);
+    return fields
+        .required(mapping.get(), backup, "s3", EtcdKeys.S3_EXAMPLE)
+        .flatMap(_ -> fields.bucket(backup))
+        .flatMap(
+            bucket -> password.map(secret -> new VolumeBackupSpec(every, keep, bucket, secret)));
+  }
+
+  private static Optional<Duration> every(Section backup) {
+    Optional<String> text = backup.text("every");
+    if (text.equals(Optional.of("never"))) {
+      return Optional.empty();
+    }
+    Optional<Duration> valid =
+        text.flatMap(GoDuration::parse)
+            .filter(time -> time.compareTo(EtcdBackupSpec.SHORTEST) >= 0);
+    if (text.isPresent() && valid.isEmpty()) {
+      backup.error(
+          ClusterFileError.INVALID_DURATION,
+          "every",
+          "must be a duration of at least 5m, not " + text.get(),
+          "Use a value such as 6h, or `never`.");
+    }
+    return valid.or(() -> Optional.of(VolumeBackupSpec.DEFAULT_EVERY));
+  }
+}

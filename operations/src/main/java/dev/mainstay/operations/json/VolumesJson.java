@@ -1,0 +1,63 @@
+package dev.mainstay.operations.json;
+
+import dev.mainstay.cluster.volumes.backup.BackupInfo;
+import dev.mainstay.cluster.volumes.backup.VolumeBackups;
+import dev.mainstay.cluster.volumes.status.VolumeList;
+import java.util.List;
+import java.util.Optional;
+
+/** The output of the {@code volumes} commands. */
+public final class VolumesJson {
+  private VolumesJson() {}
+
+  /** The output of {@code volumes list}. */
+  public record Volumes(List<Volume> volumes, List<ProblemJson> problems) {}
+
+  /** See {@link VolumeList.Entry}. */
+  public record Volume(
+      String claim,
+      String node,
+      String path,
+      String capacity,
+      Optional<Long> bytes,
+      String policy,
+      String backups,
+      Optional<Backup> lastBackup,
+      String transfer,
+      List<String> copies) {}
+
+  /** The output of {@code volumes backup} and {@code volumes backups}. */
+  public record Backups(List<Backup> backups, List<ProblemJson> problems) {}
+
+  /** See {@link BackupInfo}. */
+  public record Backup(String claim, String id, String time, long bytes, String kind) {}
+
+  public static Volumes of(VolumeList list) {
+    return new Volumes(
+        list.volumes().stream()
+            .map(one ->
+                new Volume(
+                    one.claim(),
+                    one.node(),
+                    one.path(),
+                    one.capacity(),
+                    one.bytes(),
+                    one.policy(),
+                    one.backups(),
+                    one.lastBackup().map(VolumesJson::of),
+                    one.transfer(),
+                    one.copies()))
+            .toList(),
+        ProblemJson.of(list.problems()));
+  }
+
+  public static Backups of(VolumeBackups.Result result) {
+    return new Backups(
+        result.backups().stream().map(VolumesJson::of).toList(), ProblemJson.of(result.problems()));
+  }
+
+  private static Backup of(BackupInfo backup) {
+    return new Backup(
+        backup.claim(), backup.id(), backup.time().toString(), backup.bytes(), backup.kind());
+  }
+}
