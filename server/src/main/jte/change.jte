@@ -27,6 +27,7 @@
           <label class="check"><input type="checkbox" name="delete" value="${path}">Delete the binary file <code>${path}</code></label>
         @endfor
         @template.parts.moreFiles()
+        @template.parts.volumeHandling(frame = frame)
         <label>What is this change for?<input name="message" maxlength="200" autocomplete="off"></label>
       `)
     </section>
@@ -43,6 +44,7 @@
           <label>Node<input name="name" required size="6" list="nodes" autocomplete="off"></label>
           <datalist id="nodes">@template.parts.options(values = view.choices().nodes())</datalist>
           <label>New address (optional)<input name="address" size="12" autocomplete="off"></label>
+          @template.parts.volumeHandling(frame = frame)
         `)
         <h2>Upgrade Kubernetes</h2>
         @template.parts.form(frame = frame, action = frame.base() + "/changes/upgrade", button = "Plan", look = "plain", body = @`

@@ -46,6 +46,9 @@
       @template.parts.tab(frame = frame, path = frame.base() + "/runs", label = "Runs")
       @template.parts.tab(frame = frame, path = frame.base() + "/drills", label = "Drills")
       @template.parts.tab(frame = frame, path = frame.base() + "/backups", label = "Backups")
+      @if(frame.hasVolumes())
+        @template.parts.tab(frame = frame, path = frame.base() + "/volumes", label = "Volumes")
+      @endif
       @template.parts.tab(frame = frame, path = frame.base() + "/schedules", label = "Schedules")
       @template.parts.tab(frame = frame, path = frame.base() + "/access", label = "Access")
       @if(frame.isAdmin())

@@ -53,6 +53,7 @@
       @template.parts.form(frame = frame, action = frame.base() + "/changes/replace-node", button = "Plan the replacement", look = "plain", body = @`
         <input type="hidden" name="name" value="${node.name()}">
         <label>Address of a new machine (optional)<input name="address" autocomplete="off"></label>
+        @template.parts.volumeHandling(frame = frame)
       `)
       <p class="muted">To remove the node, delete it from the <a href="${frame.base()}/change">cluster file</a>.</p>
     </section>

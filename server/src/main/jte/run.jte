@@ -1,3 +1,4 @@
+@import dev.mainstay.cluster.volumes.VolumeHandling
 @import dev.mainstay.operations.json.PlanJson
 @import dev.mainstay.server.clusters.RevisionDiff
 @import dev.mainstay.server.pages.Frame
@@ -5,6 +6,7 @@
 @import dev.mainstay.server.pages.Show
 @import dev.mainstay.server.runs.Review
 @import dev.mainstay.server.runs.Run
+@import dev.mainstay.server.runs.RunKind
 @import dev.mainstay.server.runs.RunState
 @import dev.mainstay.server.runs.RunsApi
 @import dev.mainstay.server.storage.Words
@@ -16,6 +18,7 @@
 !{Optional<Review> review = view.details().review();}
 !{boolean mayAct = frame.has(run.request().kind().role());}
 !{boolean mayRequest = run.request().kind().isRequestable() && frame.has(run.request().kind().requesterRole());}
+!{boolean offersVolumes = frame.hasVolumes() && run.request().kind() == RunKind.APPLY;}
 !{boolean isAwaiting = run.state() == RunState.AWAITING_APPROVAL;}
 !{Map<String, String> unknown = review.map(Review::unknownHostKeys).orElse(Map.of());}
 @template.layout(frame = frame, title = "Run " + run.number(), body = @`
@@ -27,7 +30,9 @@
     @if(frame.has(RunsApi.roleToStop(frame.user().get().name(), run)) && !run.state().isFinal())
       @template.parts.form(frame = frame, action = run.path() + "/stop", button = run.approvedBy().isPresent() ? "Stop" : "Cancel", look = "plain", layout = "inline")
     @elseif(mayRequest && run.state().isFinal() && run.state() != RunState.SUCCEEDED && unknown.isEmpty())
-      @template.parts.form(frame = frame, action = run.path() + "/resume", button = run.startedAt().isPresent() ? "Resume" : "Plan again", layout = "inline")
+      @template.parts.form(frame = frame, action = run.path() + "/resume", button = run.startedAt().isPresent() ? "Resume" : "Plan again", layout = offersVolumes ? "fields" : "inline", body = @`
+        @if(offersVolumes)@template.parts.volumeHandling(frame = frame, chosen = run.request().volumes().orElse(VolumeHandling.DEFAULT))@endif
+      `)
     @endif
   </div>
   @if(!run.reason().isEmpty())<p class="notice idle">Reason: ${run.reason()}</p>@endif

@@ -14,6 +14,7 @@
       <p class="muted">Each of these shows a plan first. Nothing changes until someone approves it.</p>
       @template.parts.start(frame = frame, kind = RunKind.APPLY, button = "Plan an apply", body = @`
         <label>Also reboot<select name="reboot"><option value="">no node</option>@template.parts.options(values = view.choices().nodes())</select></label>
+        @template.parts.volumeHandling(frame = frame)
       `)
       @template.parts.start(frame = frame, kind = RunKind.RENEW_CERTIFICATES, button = "Plan a renewal", body = @`
         <label>Certificates<select name="all"><option value="false">those that are due</option><option value="true">all</option></select></label>

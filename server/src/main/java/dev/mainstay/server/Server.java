@@ -87,7 +87,7 @@ public final class Server implements AutoCloseable {
   private final Retention retention;
   private final Map<Job, Jobs.Worker> workers;
   private final List<Runnable> sweeps;
-  private final Templates templates = new Templates();
+  private final Templates templates;
 
   /**
    * Opens the data, but neither listens nor runs jobs before {@link #start}.
@@ -145,6 +145,7 @@ public final class Server implements AutoCloseable {
     Monitoring monitoring = new Monitoring(database, context, audit);
     resources.push(monitoring);
     resources.push(jobs);
+    templates = new Templates(monitoring.observations()::hasVolumes);
 
     Schedules schedules = addRoutes(context, monitoring, webhooks);
     workers = new EnumMap<>(monitoring.workers());

@@ -76,7 +76,8 @@ final class MigrationIT {
                 .path()
                 .replace("{cluster}", "demo")
                 .replace("{number}", "2")
-                .replace("{node}", "m1");
+                .replace("{node}", "m1")
+                .replaceFirst("/volumes/\\w+$", "$0?claim=shop/db");
         // The dump has no backup and no guided setup to fill in.
         if (route.method().equals("GET")
             && route.access() != Access.PUBLIC

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  * The result of the last status check. It is a stored format.
  *
  * @param error why there is no status
+ * @param volumes present if the cluster has the add-on local-storage
  */
 public record Check(
     Instant at,
@@ -20,7 +21,8 @@ public record Check(
     Optional<StatusJson> status,
     Optional<EtcdJson.Members> etcd,
     List<Addon> addons,
-    Optional<String> error) {
+    Optional<String> error,
+    Optional<VolumeCheck> volumes) {
   private static final int MAX_CAUSES = 50;
 
   /**
@@ -92,6 +94,7 @@ public record Check(
                 its.problems().stream().map(RootCause::withoutLog).toList())),
         etcd,
         addons,
-        error);
+        error,
+        volumes);
   }
 }

@@ -2,15 +2,19 @@ package dev.mainstay.server.health;
 
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.status.ClusterStatus;
+import dev.mainstay.cluster.volumes.status.VolumeList;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.operations.StatusOperation;
 import dev.mainstay.operations.json.EtcdJson;
 import dev.mainstay.operations.json.ProblemJson;
 import dev.mainstay.operations.json.StatusJson;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.SharedHistory;
+import dev.mainstay.operations.volumes.VolumeQueries;
 import dev.mainstay.server.clusters.Workspace;
 import dev.mainstay.server.clusters.Workspaces;
 import dev.mainstay.server.health.Observations.Reported;
@@ -52,12 +56,14 @@ public record CheckCluster(
       try (SharedLogins logins = new SharedLogins(workspace.cluster())) {
         StatusOperation operation = new StatusOperation(logins.cluster());
         ClusterStatus status = operation.show();
-        Check check = check(status, operation, workspace);
+        Check check =
+            check(status, operation, workspace, volumes(name, logins.cluster(), status, workspace));
         workspace.saveAddresses();
         Optional<Instant> next = publish(name, start, check, Optional.of(status));
         readHistory(name, logins.cluster(), status);
         return next;
       } catch (Failure failure) {
+        String why = workspace.describe(failure);
         return publish(
             name,
             start,
@@ -67,7 +73,8 @@ public record CheckCluster(
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
-                Optional.of(workspace.describe(failure))),
+                Optional.of(why),
+                observations.volumes(name).map(last -> last.failed(last.hasBackups(), why))),
             Optional.empty());
       }
     }
@@ -101,18 +108,54 @@ public record CheckCluster(
             : start.plus(INTERVAL));
   }
 
-  private Check check(ClusterStatus status, StatusOperation operation, Workspace workspace)
+  private Check check(
+      ClusterStatus status,
+      StatusOperation operation,
+      Workspace workspace,
+      Optional<VolumeCheck> volumes)
       throws InterruptedException {
     Instant now = workspaces.clock().instant();
     return new Check(
         now,
-        status.isUnreachable() ? Health.UNREACHABLE : Health.valueOf(status.state().name()),
+        health(status),
         Optional.of(workspace.shown(StatusJson.of(status, now), StatusJson.class)),
         status.etcd().members() == 0
             ? Optional.empty()
             : members(operation).map(members -> workspace.shown(members, EtcdJson.Members.class)),
         status.spec().addons().stream().map(addon -> addon(addon, status)).toList(),
-        Optional.empty());
+        Optional.empty(),
+        volumes);
+  }
+
+  /** A failed query does not change the health of the cluster. */
+  private Optional<VolumeCheck> volumes(
+      String name, ManagedCluster cluster, ClusterStatus status, Workspace workspace)
+      throws InterruptedException {
+    if (!cluster.spec().has(BuiltInAddon.LOCAL_STORAGE)) {
+      return Optional.empty();
+    }
+    String why = "The cluster is unreachable or down.";
+    // The timeouts of another query would delay the report of an outage.
+    if (health(status) != Health.UNREACHABLE && health(status) != Health.DOWN) {
+      try {
+        VolumeList list = new VolumeQueries(cluster).list(false);
+        return Optional.of(
+            workspace.shown(
+                VolumeCheck.of(cluster.spec(), list, workspaces.clock().instant()),
+                VolumeCheck.class));
+      } catch (Failure failure) {
+        why = workspace.describe(failure);
+      }
+    }
+    return Optional.of(
+        observations
+            .volumes(name)
+            .orElse(VolumeCheck.NONE)
+            .failed(VolumeBackupKeys.of(cluster.spec()).isPresent(), why));
+  }
+
+  private static Health health(ClusterStatus status) {
+    return status.isUnreachable() ? Health.UNREACHABLE : Health.valueOf(status.state().name());
   }
 
   private static Optional<EtcdJson.Members> members(StatusOperation operation)

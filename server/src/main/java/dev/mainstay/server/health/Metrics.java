@@ -2,6 +2,7 @@ package dev.mainstay.server.health;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.mainstay.operations.json.VolumesJson;
 import dev.mainstay.server.health.Observations.Summary;
 import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.runs.Run;
@@ -23,6 +24,33 @@ import java.util.stream.Collectors;
 final class Metrics {
   private Metrics() {}
 
+  /** Mutable: the gauges of volume backups. */
+  private static final class VolumeGauges {
+    final GaugeSnapshot.Builder listed =
+        gauge("volumes_listed", "1 if the last check could list the volumes, and 0 if not.");
+    final GaugeSnapshot.Builder lastBackup =
+        gauge("volume_backup_timestamp_seconds", "When the last backup of a claim started.");
+    final GaugeSnapshot.Builder failing =
+        gauge("volume_backup_failing", "1 if the last attempt to back up a claim failed.");
+    final GaugeSnapshot.Builder overdue =
+        gauge("volume_backup_overdue", "1 if the backup of a claim is overdue.");
+
+    void addCluster(String cluster, VolumeCheck check) {
+      add(listed, Labels.of("cluster", cluster), check.error().isEmpty() ? 1 : 0);
+      for (VolumesJson.Volume volume : check.volumes()) {
+        if (check.error().isEmpty() && !volume.backups().equals("off")) {
+          Labels labels = Labels.of("cluster", cluster, "claim", volume.claim());
+          volume
+              .lastBackup()
+              .ifPresent(
+                  backup -> add(lastBackup, labels, Instant.parse(backup.time()).getEpochSecond()));
+          add(failing, labels, volume.backups().equals("failing") ? 1 : 0);
+          add(overdue, labels, check.overdue().contains(volume.claim()) ? 1 : 0);
+        }
+      }
+    }
+  }
+
   static Reply of(
       List<Summary> fleet, List<Run> unfinished, Function<String, Optional<Check>> checks) {
     GaugeSnapshot.Builder problems =
@@ -30,8 +58,13 @@ final class Metrics {
     GaugeSnapshot.Builder health =
         gauge("health", "1 for the current health of the cluster, and 0 for the other values.");
     GaugeSnapshot.Builder runs = gauge("runs", "The number of unfinished runs in a state.");
+    VolumeGauges volumes = new VolumeGauges();
     for (Summary cluster : fleet) {
-      checks.apply(cluster.name()).stream()
+      Optional<Check> last = checks.apply(cluster.name());
+      last.flatMap(Check::volumes)
+          .filter(VolumeCheck::hasBackups)
+          .ifPresent(check -> volumes.addCluster(cluster.name(), check));
+      last.stream()
           .flatMap(check -> check.problems().stream())
           .collect(
               Collectors.groupingBy(
@@ -62,6 +95,10 @@ final class Metrics {
             health.build(),
             problems.build(),
             runs.build(),
+            volumes.listed.build(),
+            volumes.lastBackup.build(),
+            volumes.failing.build(),
+            volumes.overdue.build(),
             each(
                 fleet,
                 "drift_steps",

@@ -105,6 +105,22 @@ public record Observations(Database database, Optional<LocalBackups> localBackup
         cluster);
   }
 
+  /** Empty if the last check did not find the add-on local-storage. */
+  public Optional<VolumeCheck> volumes(String cluster) {
+    return check(cluster).flatMap(Check::volumes);
+  }
+
+  /** Whether {@link #volumes} is present. Every page needs this, so it parses no document. */
+  public boolean hasVolumes(String cluster) {
+    return database
+        .first(
+            "SELECT cluster FROM checks WHERE cluster = ? AND document LIKE ?",
+            row -> row.text("cluster"),
+            cluster,
+            "%\"volumes\":{\"hasBackups\":%")
+        .isPresent();
+  }
+
   /** The last inspection, and the backups that the server has taken since. */
   public Optional<Inspection> inspection(String cluster) {
     Optional<Inspection> stored = storedInspection(cluster);

@@ -78,8 +78,8 @@ public final class Advice {
   private static String withVerbForControl(String text) {
     int lastWord = text.lastIndexOf(' ', text.length() - 2) + 1;
     return switch (text.substring(lastWord)) {
-      case "Run ", "Pass " -> text.substring(0, lastWord) + "Use ";
-      case "run ", "pass " -> text.substring(0, lastWord) + "use ";
+      case "Run ", "Pass ", "Add " -> text.substring(0, lastWord) + "Use ";
+      case "run ", "pass ", "add " -> text.substring(0, lastWord) + "use ";
       default -> text;
     };
   }

@@ -1,5 +1,6 @@
 package dev.mainstay.server.pages;
 
+import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.SuggestedCommand;
 import dev.mainstay.server.http.Role;
@@ -17,6 +18,10 @@ record Control(String label, String choice, Place place) {
   private static final Place PLANNED =
       new Place("the page of a planned apply", "/runs", Role.VIEWER);
   private static final Place BACKUPS = new Place("the Backups page", "/backups", Role.VIEWER);
+  private static final Place VOLUMES = new Place("the Volumes page", "/volumes", Role.VIEWER);
+  private static final Place CLAIMS = new Place("the page of each claim", "/volumes", Role.VIEWER);
+  private static final Place APPLY_FORMS =
+      new Place("any form that plans the apply", "/change", Role.PLANNER);
   private static final Place DRILLS = new Place("the Drills page", "/drills", Role.VIEWER);
   private static final Place ACCESS = new Place("the Access page", "/access", Role.VIEWER);
   private static final Place TIMELINE = new Place("the cluster's pages", "/timeline", Role.VIEWER);
@@ -36,6 +41,7 @@ record Control(String label, String choice, Place place) {
     return switch (words.getFirst()) {
       case "apply" -> apply(words.subList(1, words.size()));
       case "etcd" -> etcd(second);
+      case "volumes" -> volumes(second, word(words, 2));
       case "logs" -> logs(second, word(words, 2));
       case "kubeconfig" -> control("Download", ACCESS);
       case "drill" -> control("Plan the drill", DRILLS).filter(_ -> !second.equals("node-down"));
@@ -55,6 +61,9 @@ record Control(String label, String choice, Place place) {
               : control("Replace a node", CHANGE).filter(_ -> words.size() > 1);
       case "--reboot", "--reboot-required" -> control("Plan a reboot", actions.orElse(NODES));
       case "--remove" -> control("Save and plan", CHANGE);
+      case "--move-volumes" -> control("Volumes of removed nodes", " with “move”", APPLY_FORMS);
+      case "--abandon-volumes" ->
+          control("Volumes of removed nodes", " with “abandon”", APPLY_FORMS);
       case "--lost" ->
           control(
               "Masters that are permanently lost", node.map(" with "::concat).orElse(""), BACKUPS);
@@ -97,6 +106,24 @@ record Control(String label, String choice, Place place) {
       case "restore" -> control("Plan the restore", BACKUPS);
       case "recover" -> control("Plan the recovery", BACKUPS);
       case "undo" -> control("Plan the undo", BACKUPS);
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<Control> volumes(String subcommand, String claim) {
+    Place page =
+        ClaimName.isValid(claim)
+            ? new Place(
+                "the page of " + claim, "/volumes/claim?claim=" + Show.query(claim), Role.VIEWER)
+            : CLAIMS;
+    return switch (subcommand) {
+      case "list" -> control("Volumes", VOLUMES);
+      case "backup" -> control("Back up now", claim.isEmpty() ? VOLUMES : page);
+      case "backups" -> control("Backups", page);
+      case "move" -> control("Plan the move", page);
+      case "restore" -> control("Plan the restore", page);
+      case "undo" -> control("Plan the undo", page);
+      case "discard" -> control("Plan to discard", page);
       default -> Optional.empty();
     };
   }

@@ -4,22 +4,31 @@ import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Caller;
 import dev.mainstay.server.http.Role;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * What every page needs to know.
  *
  * @param cluster the one in the path; empty on the pages of the server
+ * @param hasVolumes whether it has the add-on local-storage; false for a part that is refreshed
  */
-public record Frame(Optional<Caller> user, String csrf, String cluster, String path) {
+public record Frame(
+    Optional<Caller> user, String csrf, String cluster, String path, boolean hasVolumes) {
   /** For a page without a request. */
-  public static final Frame ANONYMOUS = new Frame(Optional.empty(), "", "", "");
+  public static final Frame ANONYMOUS = new Frame(Optional.empty(), "", "", "", false);
 
   static Frame of(Call call) {
+    return of(call, _ -> false);
+  }
+
+  static Frame of(Call call, Predicate<String> hasVolumes) {
+    String cluster = call.parameters().getOrDefault("cluster", "");
     return new Frame(
         call.user(),
         call.user().isPresent() ? call.csrfToken() : "",
-        call.parameters().getOrDefault("cluster", ""),
-        call.path());
+        cluster,
+        call.path(),
+        !cluster.isEmpty() && hasVolumes.test(cluster));
   }
 
   /** The path of the cluster's first page. */

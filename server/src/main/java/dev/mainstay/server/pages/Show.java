@@ -37,8 +37,9 @@ public final class Show {
   /** The same for the name of a state, in any case. */
   public static String tone(String state) {
     return switch (state.toUpperCase(Locale.ROOT)) {
-      case "HEALTHY", "SUCCEEDED", "CHANGED", "UNCHANGED", "RECOVERY" -> "good";
-      case "DEGRADED", "AWAITING_APPROVAL", "STOPPED", "LAPSED", "INTERRUPTED", "ALERT" -> "warn";
+      case "HEALTHY", "SUCCEEDED", "CHANGED", "UNCHANGED", "RECOVERY", "OK" -> "good";
+      case "DEGRADED", "AWAITING_APPROVAL", "STOPPED", "LAPSED", "INTERRUPTED", "ALERT", "OLD" ->
+          "warn";
       case "DOWN", "UNREACHABLE", "FAILING", "FAILED", "PLAN_FAILED", "FAULT" -> "bad";
       case "PLANNING", "QUEUED", "RUNNING" -> "busy";
       default -> "idle";

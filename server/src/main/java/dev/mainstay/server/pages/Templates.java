@@ -10,15 +10,22 @@ import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Renders the compiled templates of {@code src/main/jte}. They escape every value. */
 public final class Templates implements Listener.ErrorPages {
   private final TemplateEngine engine =
       TemplateEngine.createPrecompiled(null, ContentType.Html, null, "gg.jte.generated.mainstay");
+  private final Predicate<String> hasVolumes;
+
+  /** {@code hasVolumes} says whether a cluster has the add-on local-storage. */
+  public Templates(Predicate<String> hasVolumes) {
+    this.hasVolumes = hasVolumes;
+  }
 
   /** A whole page, whose template has the parameters {@code frame} and {@code view}. */
   Reply page(String template, Call call, Object view) {
-    return Reply.html(render(template, Map.of("frame", Frame.of(call), "view", view)));
+    return Reply.html(render(template, Map.of("frame", Frame.of(call, hasVolumes), "view", view)));
   }
 
   /** A part of a page, whose template has the parameter {@code view}. */

@@ -86,8 +86,7 @@ public record AutopilotRuns(RunContext context) {
           List<Run> others =
               context.runs().unfinished(cluster).stream()
                   .filter(run ->
-                      run.request().kind() != RunKind.AUTOPILOT
-                          && run.request().kind() != RunKind.BACKUP)
+                      run.request().kind() != RunKind.AUTOPILOT && !run.request().kind().isBackup())
                   .toList();
           if (stored.revision() == revision
               && others.stream()

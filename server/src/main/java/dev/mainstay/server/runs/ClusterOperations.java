@@ -1,6 +1,7 @@
 package dev.mainstay.server.runs;
 
 import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.ApplyRequest;
@@ -16,6 +17,7 @@ import dev.mainstay.operations.autopilot.Task;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import dev.mainstay.operations.servers.DestroyOperation;
+import dev.mainstay.operations.volumes.VolumeOperation;
 import dev.mainstay.server.clusters.Workspace;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +55,19 @@ public record ClusterOperations(Backups backups) implements RunOperations {
       case UNDO -> new UndoOperation(cluster, names(request.lost()));
       case RESET -> new ResetOperation(cluster);
       case DESTROY -> new DestroyOperation(cluster);
-      case BACKUP, DRILL, AUTOPILOT ->
+      case VOLUME_MOVE ->
+          VolumeOperation.move(
+              cluster,
+              request.claimName(),
+              request.target().orElseThrow(),
+              VolumeOperation.DEFAULT_TIMEOUT);
+      case VOLUME_RESTORE ->
+          VolumeOperation.restore(
+              cluster, request.volumeRestore(), VolumeOperation.DEFAULT_TIMEOUT);
+      case VOLUME_UNDO ->
+          VolumeOperation.undo(cluster, request.claimName(), VolumeOperation.DEFAULT_TIMEOUT);
+      case VOLUME_DISCARD -> VolumeOperation.discard(cluster, request.claimName());
+      case BACKUP, VOLUME_BACKUP, DRILL, AUTOPILOT ->
           throw new IllegalStateException(request.kind() + " has no plan");
     };
   }
@@ -67,9 +81,10 @@ public record ClusterOperations(Backups backups) implements RunOperations {
       RunRequest request, ManagedCluster cluster, List<String> removable) {
     PlanChanges.Wishes wishes =
         new PlanChanges.Wishes(
-            names(request.replace()),
-            PlanChanges.Wishes.NONE.drainTimeout(),
-            names(request.reboot()));
+                names(request.replace()),
+                PlanChanges.Wishes.NONE.drainTimeout(),
+                names(request.reboot()))
+            .handlingVolumes(request.volumes().orElse(VolumeHandling.DEFAULT));
     return new ApplyOperation(cluster, new ApplyRequest(wishes, names(removable), List.of()));
   }
 

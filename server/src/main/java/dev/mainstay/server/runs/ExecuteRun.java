@@ -180,7 +180,7 @@ public final class ExecuteRun implements Jobs.Worker {
             new Outcome(
                 RunState.LAPSED, "The cluster file has changed since this run was requested."))
         .filter(_ ->
-            run.request().kind() != RunKind.BACKUP
+            !run.request().kind().isBackup()
                 && context.workspaces().clusters().get(run.cluster()).revision()
                     != run.baseRevision());
   }

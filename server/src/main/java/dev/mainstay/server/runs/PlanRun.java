@@ -28,7 +28,7 @@ public final class PlanRun implements Jobs.Worker {
       return Optional.empty();
     }
     Run run = found.get();
-    if (run.request().kind() == RunKind.BACKUP) {
+    if (run.request().kind().isBackup()) {
       queue(run);
       return Optional.empty();
     }

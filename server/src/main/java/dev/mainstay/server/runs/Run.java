@@ -52,6 +52,6 @@ public record Run(
   /** Who approved the plan; empty for a backup, which has none, and for autopilot. */
   public Optional<String> reviewer() {
     return approvedBy.filter(
-        _ -> request.kind() != RunKind.BACKUP && request.kind() != RunKind.AUTOPILOT);
+        _ -> !request.kind().isBackup() && request.kind() != RunKind.AUTOPILOT);
   }
 }

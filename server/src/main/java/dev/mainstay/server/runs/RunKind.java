@@ -1,6 +1,7 @@
 package dev.mainstay.server.runs;
 
 import dev.mainstay.server.http.Role;
+import java.util.List;
 
 /** What a run does. */
 public enum RunKind {
@@ -14,6 +15,11 @@ public enum RunKind {
   UNDO("Undo a restore", Role.ADMIN),
   RESET("Reset the cluster", Role.ADMIN),
   DESTROY("Delete the servers", Role.ADMIN),
+  VOLUME_BACKUP("Back up volumes", Role.OPERATOR),
+  VOLUME_MOVE("Move a volume", Role.OPERATOR),
+  VOLUME_RESTORE("Restore a volume", Role.ADMIN),
+  VOLUME_UNDO("Undo the transfer of a volume", Role.ADMIN),
+  VOLUME_DISCARD("Discard the unused copies of a volume", Role.ADMIN),
   AUTOPILOT("Autopilot", Role.OPERATOR);
 
   private final String title;
@@ -35,7 +41,17 @@ public enum RunKind {
 
   /** The role that is needed to request such a run. A backup starts without an approval. */
   public Role requesterRole() {
-    return role == Role.OPERATOR && this != BACKUP ? Role.PLANNER : role;
+    return role == Role.OPERATOR && !isBackup() ? Role.PLANNER : role;
+  }
+
+  /** A backup changes nothing in the cluster, so it has no plan. */
+  boolean isBackup() {
+    return this == BACKUP || this == VOLUME_BACKUP;
+  }
+
+  boolean isAboutVolumes() {
+    return List.of(VOLUME_BACKUP, VOLUME_MOVE, VOLUME_RESTORE, VOLUME_UNDO, VOLUME_DISCARD)
+        .contains(this);
   }
 
   /** Whether a user can request or resume such a run. */

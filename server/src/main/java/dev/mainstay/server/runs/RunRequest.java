@@ -5,6 +5,9 @@ import static dev.mainstay.server.http.Field.Type.LIST;
 import static dev.mainstay.server.http.Field.Type.MAP;
 import static dev.mainstay.server.http.Field.Type.TEXT;
 
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.VolumeHandling;
+import dev.mainstay.cluster.volumes.restore.RestoreRequest;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.DrillRequest;
 import dev.mainstay.operations.NodeOptions;
@@ -31,7 +34,10 @@ public record RunRequest(
     Optional<String> fault,
     Optional<String> target,
     Optional<String> duration,
-    Map<String, String> trust) {
+    Map<String, String> trust,
+    Optional<String> claim,
+    Optional<String> newClaim,
+    Optional<VolumeHandling> volumes) {
 
   private static final String DEFAULT_DURATION = "20s";
 
@@ -46,7 +52,18 @@ public record RunRequest(
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          Map.of());
+          Map.of(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+
+  /** The field for the options {@code --move-volumes} and {@code --abandon-volumes}. */
+  static final Field VOLUMES =
+      Field.optional(
+          "volumes",
+          TEXT,
+          "For apply: what happens to the volumes of the nodes that are removed or replaced. One"
+              + " of: default, move, abandon.");
 
   /** The field that accepts host keys. */
   static final Field TRUST =
@@ -60,7 +77,11 @@ public record RunRequest(
       List.of(
           Field.optional(
               "fault", TEXT, "For a drill: " + String.join(", ", DrillRequest.FAULTS) + "."),
-          Field.optional("target", TEXT, "For a drill: the node."),
+          Field.optional(
+              "target",
+              TEXT,
+              "For a drill: the node. For volume-move and volume-restore: the node that gets the"
+                  + " data."),
           Field.optional(
               "duration", TEXT, "For a drill: how long the fault lasts. The default is 20s."));
 
@@ -83,7 +104,23 @@ public record RunRequest(
                       "lost", LIST, "For recover and undo: the masters that are permanently lost."),
                   Field.optional(
                       "all", FLAG, "For renew-certificates: also renew those that are not due."),
-                  Field.optional("backup", TEXT, "For restore: the reference of a listed backup."),
+                  Field.optional(
+                      "backup",
+                      TEXT,
+                      "For restore: the reference of a listed backup. For volume-restore: the ID of"
+                          + " a backup, or a time for the last backup until then. The default is"
+                          + " the latest backup."),
+                  Field.optional(
+                      "claim",
+                      TEXT,
+                      "For the kinds that start with volume: NAMESPACE/NAME. Without it,"
+                          + " volume-backup backs up all volumes."),
+                  Field.optional(
+                      "newClaim",
+                      TEXT,
+                      "For volume-restore: the claim that gets the data instead, as NAMESPACE/NAME."
+                          + " It is created if it is missing."),
+                  VOLUMES,
                   TRUST),
               DRILL.stream())
           .toList();
@@ -91,6 +128,8 @@ public record RunRequest(
   /** Reads the fields that apply to {@code kind}. Throws if one of them is invalid. */
   public static RunRequest of(RunKind kind, Input input) {
     boolean isDrill = kind == RunKind.DRILL;
+    boolean restoresVolume = kind == RunKind.VOLUME_RESTORE;
+    boolean hasTarget = isDrill || restoresVolume || kind == RunKind.VOLUME_MOVE;
     RunRequest request =
         new RunRequest(
             kind,
@@ -98,21 +137,48 @@ public record RunRequest(
             nodes(input, "reboot", kind == RunKind.APPLY),
             nodes(input, "lost", kind == RunKind.RECOVER || kind == RunKind.UNDO),
             kind == RunKind.RENEW_CERTIFICATES && input.flag("all"),
-            kind == RunKind.RESTORE ? Optional.of(input.text("backup")) : Optional.empty(),
+            kind == RunKind.RESTORE
+                ? Optional.of(input.text("backup"))
+                : input.optional("backup").filter(_ -> restoresVolume),
             isDrill ? Optional.of(input.text("fault")) : Optional.empty(),
-            input.optional("target").filter(_ -> isDrill),
+            kind == RunKind.VOLUME_MOVE
+                ? Optional.of(input.text("target"))
+                : input.optional("target").filter(_ -> hasTarget),
             input.optional("duration").filter(_ -> isDrill),
-            Map.of());
+            Map.of(),
+            kind.isAboutVolumes() && !kind.isBackup()
+                ? Optional.of(input.text("claim"))
+                : optional(input, "claim", kind.isAboutVolumes()),
+            optional(input, "newClaim", restoresVolume),
+            Optional.empty());
     if (isDrill) {
       request.drill();
+    } else {
+      NodeOptions.parse("target", request.target.stream().toList());
     }
-    return request.trusting(input);
+    request.claim.ifPresent(ClaimName::parse);
+    if (restoresVolume) {
+      request.volumeRestore();
+    }
+    return request.trusting(input).handlingVolumes(input);
+  }
+
+  private static Optional<String> optional(Input input, String field, boolean applies) {
+    Optional<String> value = input.optional(field);
+    if (!applies && value.isPresent()) {
+      throw doesNotApply(field);
+    }
+    return value;
+  }
+
+  private static Rejected doesNotApply(String field) {
+    return Rejected.invalid(field + " does not apply to this kind of run", "Remove the field.");
   }
 
   private static List<String> nodes(Input input, String field, boolean applies) {
     List<String> names = input.list(field);
     if (!applies && !names.isEmpty()) {
-      throw Rejected.invalid(field + " does not apply to this kind of run", "Remove the field.");
+      throw doesNotApply(field);
     }
     NodeOptions.parse(field, names);
     return names;
@@ -132,12 +198,27 @@ public record RunRequest(
           }
           keys.put(node, fingerprint);
         });
-    if (kind == RunKind.BACKUP && !keys.isEmpty()) {
+    if (kind.isBackup() && !keys.isEmpty()) {
       throw Rejected.invalid(
           "a backup is not reviewed, so it cannot trust new host keys",
           "Trust the keys in an apply.");
     }
-    return new RunRequest(kind, replace, reboot, lost, all, backup, fault, target, duration, keys);
+    return new RunRequest(
+        kind, replace, reboot, lost, all, backup, fault, target, duration, keys, claim, newClaim,
+        volumes);
+  }
+
+  /** This request with the field {@link #VOLUMES}, if {@code input} has it. */
+  RunRequest handlingVolumes(Input input) {
+    if (optional(input, "volumes", kind == RunKind.APPLY).isEmpty()) {
+      return this;
+    }
+    Optional<VolumeHandling> handling =
+        Optional.of(input.choice("volumes", VolumeHandling.class))
+            .filter(choice -> choice != VolumeHandling.DEFAULT);
+    return new RunRequest(
+        kind, replace, reboot, lost, all, backup, fault, target, duration, trust, claim, newClaim,
+        handling);
   }
 
   RunRequest replacing(String node) {
@@ -147,7 +228,8 @@ public record RunRequest(
 
   RunRequest withNodes(List<String> replaced, List<String> rebooted) {
     return new RunRequest(
-        kind, replaced, rebooted, lost, all, backup, fault, target, duration, trust);
+        kind, replaced, rebooted, lost, all, backup, fault, target, duration, trust, claim,
+        newClaim, volumes);
   }
 
   /**
@@ -157,6 +239,7 @@ public record RunRequest(
   boolean resumesAutomatically() {
     return kind.role() == Role.OPERATOR
         && kind != RunKind.DRILL
+        && kind != RunKind.VOLUME_MOVE
         && replace.isEmpty()
         && reboot.isEmpty();
   }
@@ -173,6 +256,15 @@ public record RunRequest(
     return DrillRequest.parse(fault.orElse(""), target, duration.orElse(DEFAULT_DURATION));
   }
 
+  ClaimName claimName() {
+    return ClaimName.parse(claim.orElseThrow());
+  }
+
+  RestoreRequest volumeRestore() {
+    return new RestoreRequest(
+        List.of(claimName()), backup.orElse(""), target.orElse(""), newClaim.map(ClaimName::parse));
+  }
+
   /** The options as a short phrase; empty if there are none. */
   public String options() {
     return Stream.of(
@@ -180,9 +272,12 @@ public record RunRequest(
             reboot.stream().map("reboot "::concat),
             lost.stream().map("without "::concat),
             Stream.of("all").filter(_ -> all),
+            volumes.stream().map(handling -> Words.of(handling) + " volumes"),
+            claim.stream(),
             backup.stream(),
+            newClaim.stream().map("as "::concat),
             fault.stream(),
-            target.stream(),
+            target.stream().map(node -> kind.isAboutVolumes() ? "to " + node : node),
             fault.stream().map(_ -> "for " + duration.orElse(DEFAULT_DURATION)))
         .flatMap(words -> words)
         .collect(Collectors.joining(", "));

@@ -8,6 +8,9 @@ import dev.mainstay.cluster.drill.RunDrill;
 import dev.mainstay.cluster.etcd.BackupEtcd;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.VolumeHandling;
+import dev.mainstay.cluster.volumes.backup.VolumeBackups;
 import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
@@ -24,6 +27,7 @@ import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PlanResult;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunObserver;
+import dev.mainstay.operations.volumes.VolumeQueries;
 import dev.mainstay.server.clusters.Workspace;
 import dev.mainstay.server.notifications.Event;
 import dev.mainstay.server.storage.RandomText;
@@ -48,6 +52,9 @@ final class RunWork {
   private static final String REJOIN =
       "If this restore rebuilds the cluster on one master, the approval also covers the apply of"
           + " this revision that then joins the other nodes.";
+
+  private static final String ABANDONS_VOLUMES =
+      "The volumes of the nodes that are removed or replaced are neither moved nor restored.";
 
   static final Outcome PLAN_CHANGED =
       new Outcome(
@@ -145,7 +152,14 @@ final class RunWork {
                     Stream.of(FIRST_OF_SEVERAL).filter(_ -> hasSequel))
                 .flatMap(notes -> notes)
                 .toList(),
-            proposal.danger().or(() -> danger(planned)),
+            Stream.concat(
+                    proposal.danger().or(() -> danger(planned)).stream(),
+                    request
+                        .volumes()
+                        .filter(VolumeHandling.ABANDON::equals)
+                        .map(_ -> ABANDONS_VOLUMES)
+                        .stream())
+                .reduce((first, second) -> first + " " + second),
             planned.removed(),
             proposal.spec().kubernetes().toString(),
             planned.isPartial(),
@@ -199,9 +213,9 @@ final class RunWork {
    */
   Outcome perform(StopSignal stop, Runnable onStart) throws InterruptedException {
     ManagedCluster cluster = cluster();
-    if (request.kind() == RunKind.BACKUP) {
+    if (request.kind().isBackup()) {
       onStart.run();
-      return backUp(cluster);
+      return request.kind() == RunKind.BACKUP ? backUp(cluster) : backUpVolumes(cluster);
     }
     if (request.kind() == RunKind.AUTOPILOT) {
       return runAutopilot(cluster, stop, onStart);
@@ -387,6 +401,20 @@ final class RunWork {
                     ? ""
                     : " The backup is not encrypted. To encrypt backups, set"
                         + " etcd.backup.recipient."));
+  }
+
+  private Outcome backUpVolumes(ManagedCluster cluster) throws InterruptedException {
+    VolumeBackups.Result made =
+        new VolumeQueries(cluster).backUp(request.claim().stream().map(ClaimName::parse).toList());
+    made.backups()
+        .forEach(
+            backup -> recorder.note("Backed up %s as %s.".formatted(backup.claim(), backup.id())));
+    made.problems().forEach(problem -> recorder.note(problem.toString()));
+    int count = made.backups().size();
+    return made.problems().isEmpty()
+        ? new Outcome(
+            RunState.SUCCEEDED, "Backed up " + count + (count == 1 ? " volume." : " volumes."))
+        : new Outcome(RunState.FAILED, workspace.shown(made.problems().getFirst().toString()));
   }
 
   private Drill drill(ManagedCluster cluster) throws InterruptedException {

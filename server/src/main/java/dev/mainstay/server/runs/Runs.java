@@ -328,8 +328,8 @@ public record Runs(Database database, Clusters clusters, AuditLog audit, Clock c
           if (run.revision() != run.baseRevision()) {
             clusters.setRevision(run.cluster(), run.revision());
             unfinished(run.cluster()).stream()
-                .filter(other ->
-                    other.number() != run.number() && other.request().kind() != RunKind.BACKUP)
+                .filter(
+                    other -> other.number() != run.number() && !other.request().kind().isBackup())
                 .forEach(other ->
                     move(
                         other,

@@ -76,8 +76,8 @@ public final class RunsApi {
             "POST",
             RUNS,
             Access.PLANNER,
-            "Plan a run. A backup needs the role operator. Restore, recover, undo and reset need"
-                + " the role admin.")
+            "Plan a run. A backup needs the role operator. Restore, recover, undo, reset,"
+                + " volume-restore, volume-undo and volume-discard need the role admin.")
         .fields(RunRequest.FIELDS)
         .fields(Revisions.ORIGIN)
         .optional(
@@ -112,7 +112,7 @@ public final class RunsApi {
             RUNS + "/{number}/resume",
             Access.PLANNER,
             "Plan what is left of a finished run, as a new run.")
-        .fields(List.of(RunRequest.TRUST))
+        .fields(List.of(RunRequest.TRUST, RunRequest.VOLUMES))
         .fields(Revisions.ORIGIN)
         .returns(Run.class, this::resume, (_, run) -> open(run));
     addChanges(routes);
@@ -126,7 +126,7 @@ public final class RunsApi {
             Access.PLANNER,
             "Store edited files as a revision, and plan its apply.")
         .fields(Revisions.EDIT)
-        .fields(List.of(RunRequest.TRUST))
+        .fields(List.of(RunRequest.TRUST, RunRequest.VOLUMES))
         .acceptsBytes(Revisions.MAX_REQUEST)
         .returns(
             Run.class,
@@ -152,6 +152,7 @@ public final class RunsApi {
         .required("name", TEXT, "The name of the node.")
         .optional(
             "address", TEXT, "The address of the new machine. The default is the node's address.")
+        .fields(List.of(RunRequest.VOLUMES))
         .fields(Revisions.ORIGIN)
         .returns(Run.class, this::replaceNode, (_, run) -> open(run));
     routes
@@ -271,7 +272,7 @@ public final class RunsApi {
     }
     return request(
         call,
-        earlier.request().trusting(call.input()),
+        earlier.request().trusting(call.input()).handlingVolumes(call.input()),
         revision,
         origin(call).including(earlier.authors(), earlier.reason()));
   }
@@ -392,7 +393,7 @@ public final class RunsApi {
   public void cancelRunsOf(String user) {
     Set<String> names = Set.of(user, PlanRun.SCHEDULE + user);
     runs.unfinished().stream()
-        .filter(run -> run.startedAt().isEmpty() && run.request().kind() != RunKind.BACKUP)
+        .filter(run -> run.startedAt().isEmpty() && !run.request().kind().isBackup())
         .filter(
             run -> names.contains(run.requestedBy()) || names.contains(run.approvedBy().orElse("")))
         .forEach(run -> stop(run, "The user " + user + " was deleted."));

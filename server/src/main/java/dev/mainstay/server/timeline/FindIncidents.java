@@ -2,6 +2,7 @@ package dev.mainstay.server.timeline;
 
 import dev.mainstay.cluster.history.Failover;
 import dev.mainstay.server.runs.RunKind;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,9 +23,13 @@ import java.util.function.Predicate;
  *       failovers are reverted.
  *   <li>A run or an alert belongs to the open incident whose subject it names, or else to the
  *       newest one that checks report.
+ *   <li>What happened to the volumes of a lost node belongs to the last incident of that node.
  * </ol>
  */
 final class FindIncidents {
+  /** A restore can finish long after the checks have stopped reporting the replaced node. */
+  private static final Duration LONGEST_RESTORE = Duration.ofDays(1);
+
   private final List<IncidentBuilder> incidents = new ArrayList<>();
   private final List<IncidentBuilder> recent = new ArrayList<>();
   private final Map<String, IncidentBuilder> lastOfNode = new HashMap<>();
@@ -113,12 +118,23 @@ final class FindIncidents {
     List<String> words = List.of(event.detail().split("[^a-z0-9-]+", -1));
     // A backup repairs nothing, and scheduled ones would displace the runs that do.
     boolean isBackup =
-        event.what().equals(RunKind.BACKUP.title()) || event.what().endsWith("etcd backup");
+        List.of(RunKind.BACKUP.title(), RunKind.VOLUME_BACKUP.title()).contains(event.what())
+            || event.what().matches(".* (etcd|volumes) backup");
     addTo(
-        newest(incident -> incident.isOpen() && words.stream().anyMatch(incident::isAbout))
+        event
+            .lostNode()
+            .flatMap(node -> lastAbout(node, event.at().minus(LONGEST_RESTORE)))
+            .or(() ->
+                newest(incident -> incident.isOpen() && words.stream().anyMatch(incident::isAbout)))
             .or(() -> newest(IncidentBuilder::isConfirmed))
             .filter(_ -> !isBackup),
         event);
+  }
+
+  private Optional<IncidentBuilder> lastAbout(String node, Instant since) {
+    return incidents.reversed().stream()
+        .filter(incident -> incident.isAbout(node) && !incident.hasExpired(since))
+        .findFirst();
   }
 
   private void addTo(Optional<IncidentBuilder> incident, TimelineEvent event) {

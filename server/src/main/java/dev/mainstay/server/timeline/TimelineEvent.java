@@ -2,6 +2,7 @@ package dev.mainstay.server.timeline;
 
 import dev.mainstay.cluster.history.Failover;
 import dev.mainstay.cluster.history.RunRecord;
+import dev.mainstay.cluster.volumes.LossPolicy;
 import dev.mainstay.server.runs.Run;
 import dev.mainstay.server.runs.RunKind;
 import dev.mainstay.server.runs.RunState;
@@ -9,6 +10,7 @@ import dev.mainstay.server.storage.Words;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,6 +35,8 @@ public record TimelineEvent(
     List<String> by,
     Optional<Long> run,
     Optional<List<String>> causes) {
+  private static final Pattern LOST_NODE = Pattern.compile(" after the loss of ([a-z0-9-]+)");
+
   /** The topic of an event. */
   public enum Kind {
     HEALTH,
@@ -98,12 +102,29 @@ public record TimelineEvent(
         Instant.ofEpochMilli(run.startedAt()),
         run.command().equals("autopilot") ? Kind.AUTOPILOT : Kind.RUN,
         state,
-        "Command line: mainstay " + run.command(),
+        title(run),
         run.detail(),
         Optional.empty(),
         List.of(run.owner()),
         Optional.empty(),
         Optional.empty());
+  }
+
+  /** An apply or autopilot records what it has done with the volumes of a lost node. */
+  private static String title(RunRecord run) {
+    if (!run.owner().equals(LossPolicy.ANNOTATION)) {
+      return "Command line: mainstay " + run.command();
+    }
+    return run.command().equals("volumes discard")
+        ? "Discard the volumes of a lost node"
+        : "Restore a volume of a lost node";
+  }
+
+  /** The short name of the lost node, if this event says what happened to its volumes. */
+  Optional<String> lostNode() {
+    return by.contains(LossPolicy.ANNOTATION)
+        ? LOST_NODE.matcher(detail).results().map(match -> match.group(1)).findFirst()
+        : Optional.empty();
   }
 
   static TimelineEvent of(Failover failover, String observer) {

@@ -34,7 +34,13 @@ public final class Checks {
         .store(
             "demo",
             new Check(
-                at, health, Optional.of(status), Optional.empty(), List.of(), Optional.empty()),
+                at,
+                health,
+                Optional.of(status),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty()),
             Optional.empty(),
             new Observations.Reported(health, false, Instant.EPOCH));
   }

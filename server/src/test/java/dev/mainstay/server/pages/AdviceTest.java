@@ -67,6 +67,16 @@ final class AdviceTest {
   }
 
   @Test
+  void aCommandAboutAClaimLinksToItsPage() {
+    assertThat(shown("Run `mainstay volumes undo shop/db`.", Role.VIEWER))
+        .isEqualTo(
+            "Use “Plan the undo” </clusters/demo/volumes/claim?claim=shop%2Fdb> on the page of"
+                + " shop/db.");
+    assertThat(shown("`mainstay volumes undo ../x`", Role.VIEWER))
+        .contains("</clusters/demo/volumes>");
+  }
+
+  @Test
   void everyControlExistsInATemplate() throws IOException {
     StringBuilder templates = new StringBuilder();
     try (Stream<Path> files = Files.walk(Path.of("src/main/jte"))) {
@@ -81,6 +91,8 @@ final class AdviceTest {
         logs, logs etcd, logs w1 kubelet, certs list, certs renew, certs renew --all, runs list
         etcd members, etcd defrag, etcd backup, etcd backups, etcd restore FILE, etcd undo
         etcd recover --lost m1, drill master-down m1, kubeconfig --merge
+        volumes list, volumes backup, volumes backups, volumes move a/b --to w1, volumes undo a/b
+        volumes restore a/b, volumes discard a/b, apply --move-volumes, apply --abandon-volumes
         """;
     Stream<String> options =
         Stream.of(

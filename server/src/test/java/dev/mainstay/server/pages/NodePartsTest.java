@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 final class NodePartsTest {
   private static String render(String part, Object view) {
     Reply.Body body =
-        new Templates().page("parts/" + part, Calls.of("ann", Role.OPERATOR, 0), view).body();
+        new Templates(_ -> false)
+            .page("parts/" + part, Calls.of("ann", Role.OPERATOR, 0), view)
+            .body();
     return ((Reply.Text) body).text();
   }
 

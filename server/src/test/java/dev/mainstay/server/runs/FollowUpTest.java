@@ -30,7 +30,10 @@ final class FollowUpTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Map.of());
+            Map.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     PlanJson.StepJson replaced =
         new PlanJson.StepJson(
             "id", "m1", "REPLACEMENT_ASKED", "", "", null, null, null, null, null, null);

@@ -75,6 +75,43 @@ final class RunLifecycleIT {
   }
 
   @Test
+  void anInterruptedMoveFailsAndIsResumedWithItsOptions() throws InterruptedException {
+    server.execute(approved());
+    server.cluster.live.clear();
+    Run move =
+        server.request(
+            "ann",
+            SteppedServer.CLUSTER + "/runs",
+            0,
+            "kind",
+            "volume-move",
+            "claim",
+            "shop/db",
+            "target",
+            "w2");
+    assertThat(move.request().delaysShutdown()).isTrue();
+    Run interrupted = server.execute(server.approve("bob", server.plan(move)), 1);
+    assertThat(server.execute(interrupted).state()).isEqualTo(RunState.FAILED);
+    Run rest = server.request("ann", SteppedServer.RUN + "/resume", move.number());
+    assertThat(rest.request()).isEqualTo(move.request());
+    assertThat(server.execute(server.approve("bob", server.plan(rest))).state())
+        .isEqualTo(RunState.SUCCEEDED);
+  }
+
+  @Test
+  void abandoningVolumesNeedsTheNameOfTheCluster() throws InterruptedException {
+    Run first = planned();
+    server.send("ann", SteppedServer.RUN + "/stop", first.number());
+    Run run =
+        server.plan(
+            server.request(
+                "ann", SteppedServer.RUN + "/resume", first.number(), "volumes", "abandon"));
+    assertThat(run.revision()).isEqualTo(first.revision());
+    assertThatThrownBy(() -> server.approve("bob", run))
+        .hasMessageContaining("the name of the cluster is needed");
+  }
+
+  @Test
   void aChangedSecretEndsTheApprovalAndIsNamedInTheNextReview() throws InterruptedException {
     Run run = approved();
     server.setSecret("sesame");

@@ -36,7 +36,10 @@ final class RunsIT {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          Map.of());
+          Map.of(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
 
   @TempDir private Path directory = Path.of("");
   private final MovableClock clock = new MovableClock();

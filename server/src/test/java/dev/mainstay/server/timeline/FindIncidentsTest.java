@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.history.Failover;
 import dev.mainstay.cluster.history.RunRecord;
+import dev.mainstay.cluster.volumes.LossPolicy;
 import dev.mainstay.server.storage.Documents;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -125,6 +126,31 @@ final class FindIncidentsTest {
             "0-now w1: is off", "Command line: mainstay etcd backup", "100-200 m2: is full");
     assertThat(incident(0).actions()).map(TimelineEvent::at).containsExactly(at(110));
     assertThat(incident(2).actions()).map(TimelineEvent::at).containsExactly(at(120));
+  }
+
+  @Test
+  void whatHappenedToTheVolumesOfALostNodeJoinsItsIncidentEvenAfterItsEnd() {
+    check(0, "degraded", "w1: is off");
+    check(100, "degraded", "w2: is full", "w1: is off");
+    run(110, "volumes backup", "");
+    afterLoss(
+        120, "discard", "Discarded shop/w2 after the loss of w1. Its application rebuilds it.");
+    check(200, "degraded", "w2: is full");
+    afterLoss(
+        5000, "restore", "Restored shop/db on w2 after the loss of w1.demo.internal. The data");
+    assertThat(shown())
+        .containsExactly(
+            "100-now w2: is full", "Command line: mainstay volumes backup", "0-200 w1: is off");
+    assertThat(incident(2).actions())
+        .map(TimelineEvent::what)
+        .containsExactly("Discard the volumes of a lost node", "Restore a volume of a lost node");
+  }
+
+  private void afterLoss(int second, String verb, String detail) {
+    events.add(
+        TimelineEvent.of(
+            new RunRecord(
+                "id", second * 1000L, LossPolicy.ANNOTATION, "volumes " + verb, detail, "done")));
   }
 
   @Test

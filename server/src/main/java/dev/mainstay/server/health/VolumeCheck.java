@@ -1,0 +1,69 @@
+package dev.mainstay.server.health;
+
+import dev.mainstay.cluster.volumes.status.VolumeList;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.VolumeBackupSpec;
+import dev.mainstay.model.file.VolumeBackupKeys;
+import dev.mainstay.operations.json.ProblemJson;
+import dev.mainstay.operations.json.VolumesJson;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The volumes of the add-on local-storage, as a check found them. It is a stored format.
+ *
+ * @param hasBackups whether the cluster file has {@code volumes.backup}
+ * @param listedAt empty if the volumes have never been listed
+ * @param overdue the claims whose backup is overdue, whether or not it is also failing
+ * @param error why the last query failed; the lists are then those of an earlier one
+ */
+public record VolumeCheck(
+    boolean hasBackups,
+    Optional<Instant> listedAt,
+    List<VolumesJson.Volume> volumes,
+    List<String> overdue,
+    List<ProblemJson> problems,
+    Optional<String> error) {
+  /** For a cluster without the add-on, or before its first check. */
+  public static final VolumeCheck NONE =
+      new VolumeCheck(
+          false,
+          Optional.empty(),
+          List.of(),
+          List.of(),
+          List.of(),
+          Optional.of("No check has found the add-on local-storage in this cluster."));
+
+  public static VolumeCheck of(ClusterSpec spec, VolumeList list, Instant now) {
+    Optional<VolumeBackupSpec> backups = VolumeBackupKeys.of(spec);
+    Optional<Duration> every = backups.flatMap(VolumeBackupSpec::every);
+    VolumesJson.Volumes json = VolumesJson.of(list);
+    return new VolumeCheck(
+        backups.isPresent(),
+        Optional.of(now),
+        json.volumes(),
+        list.volumes().stream()
+            .filter(volume -> every.isPresent() && isOverdue(volume, every.get(), now))
+            .map(VolumeList.Entry::claim)
+            .toList(),
+        json.problems(),
+        Optional.empty());
+  }
+
+  /** The state {@code failing} hides {@code old}, but an alert must tell the two apart. */
+  private static boolean isOverdue(VolumeList.Entry volume, Duration every, Instant now) {
+    return volume.backups().equals("old")
+        || (volume.backups().equals("failing")
+            && volume
+                .lastBackup()
+                .filter(last -> !now.isAfter(last.time().plus(every.multipliedBy(2))))
+                .isEmpty());
+  }
+
+  /** This result after a later query has failed. */
+  VolumeCheck failed(boolean hasBackupsNow, String why) {
+    return new VolumeCheck(hasBackupsNow, listedAt, volumes, overdue, problems, Optional.of(why));
+  }
+}

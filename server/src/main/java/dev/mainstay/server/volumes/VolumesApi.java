@@ -1,0 +1,109 @@
+package dev.mainstay.server.volumes;
+
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.backup.VolumeBackups;
+import dev.mainstay.model.Failure;
+import dev.mainstay.operations.json.VolumesJson;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.volumes.VolumeQueries;
+import dev.mainstay.server.clusters.Workspace;
+import dev.mainstay.server.clusters.Workspaces;
+import dev.mainstay.server.health.Observations;
+import dev.mainstay.server.health.VolumeCheck;
+import dev.mainstay.server.http.Access;
+import dev.mainstay.server.http.Call;
+import dev.mainstay.server.http.Field;
+import dev.mainstay.server.http.Rejected;
+import dev.mainstay.server.http.Routes;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Mutable: shows volumes from the stored check. It reads their sizes and backups over SSH, while
+ * the caller waits.
+ */
+public final class VolumesApi {
+  /** sshd drops connections if ten are logging in, and node queries and runs need some of those. */
+  private static final int PARALLEL = 2;
+
+  private final Workspaces workspaces;
+  private final Observations observations;
+  private final Map<String, Semaphore> permits = new ConcurrentHashMap<>();
+
+  private interface Query<T> {
+    T ask(ManagedCluster cluster) throws InterruptedException;
+  }
+
+  public VolumesApi(Workspaces workspaces, Observations observations) {
+    this.workspaces = workspaces;
+    this.observations = observations;
+  }
+
+  public void addTo(Routes routes) {
+    routes
+        .api(
+            "GET",
+            "/clusters/{cluster}/volumes",
+            Access.VIEWER,
+            "List the volumes of the add-on local-storage, as last checked.")
+        .optional(
+            "measure",
+            Field.Type.FLAG,
+            "Query the cluster now, and measure the disk usage of each volume. This can be slow.")
+        .returns(VolumeCheck.class, this::list);
+    routes
+        .api(
+            "GET",
+            "/clusters/{cluster}/volumes/backups",
+            Access.VIEWER,
+            "List the backups of a claim in the bucket, newest first. If they cannot be read,"
+                + " problems has the cause.")
+        .required("claim", Field.Type.TEXT, "NAMESPACE/NAME. The claim does not have to exist.")
+        .returns(VolumesJson.Backups.class, this::backups);
+  }
+
+  public VolumeCheck list(Call call) throws InterruptedException {
+    return call.input().flag("measure")
+        ? query(
+            call,
+            VolumeCheck.class,
+            cluster ->
+                VolumeCheck.of(
+                    cluster.spec(),
+                    new VolumeQueries(cluster).list(true),
+                    cluster.clock().instant()))
+        : observations.volumes(call.cluster()).orElse(VolumeCheck.NONE);
+  }
+
+  public VolumesJson.Backups backups(Call call) throws InterruptedException {
+    List<ClaimName> claims = List.of(ClaimName.parse(call.input().text("claim")));
+    return query(
+        call,
+        VolumesJson.Backups.class,
+        cluster -> {
+          try {
+            return VolumesJson.of(new VolumeQueries(cluster).backups(claims));
+          } catch (Failure failure) {
+            return VolumesJson.of(
+                new VolumeBackups.Result(List.of(), List.of(failure.asProblem())));
+          }
+        });
+  }
+
+  private <T> T query(Call call, Class<T> type, Query<T> query) throws InterruptedException {
+    Semaphore turn = permits.computeIfAbsent(call.cluster(), _ -> new Semaphore(PARALLEL, true));
+    if (!turn.tryAcquire(30, TimeUnit.SECONDS)) {
+      throw Rejected.conflict(
+          "too many requests are waiting for the volumes of this cluster",
+          "Try again in a minute.");
+    }
+    try (Workspace workspace = workspaces.open(call.cluster())) {
+      return workspace.shown(query.ask(workspace.cluster()), type);
+    } finally {
+      turn.release();
+    }
+  }
+}
