@@ -141,6 +141,9 @@ public record Rebind(VolumeContext context) {
         .<Boolean>until(() -> {
           Optional<JsonNode> claim = claim(volume);
           String current = claim.map(found -> Fields.text(found, "/status/phase")).orElse(phase);
+          if (current.equals("Lost") && phase.equals("Bound")) {
+            wakeController(volume, claim.orElseThrow());
+          }
           return current.equals(phase) ? Wait.done(claim.isPresent()) : Wait.pending(current);
         })
         .orThrow(current ->
@@ -152,6 +155,14 @@ public record Rebind(VolumeContext context) {
                     "No data was deleted. Check the controller manager with %s, then run the same"
                         + " command again.",
                     mainstay("status"))));
+  }
+
+  /** A new volume does not make the controller look at a lost claim before its resync, which takes up to 15 seconds. A change of the claim's status does. */
+  private void wakeController(LocalVolume volume, JsonNode claim) throws InterruptedException {
+    ObjectNode patch = JsonMapper.shared().createObjectNode();
+    patch.putObject("metadata").set("resourceVersion", claim.at("/metadata/resourceVersion"));
+    patch.putObject("status").put("phase", "Pending");
+    context.write(List.of(ApiRequest.merge(ClaimName.of(volume).path() + "/status", patch)));
   }
 
   /** Empty if the claim of {@code volume} was deleted, even if another one has its name. */
