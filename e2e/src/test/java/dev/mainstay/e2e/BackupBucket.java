@@ -4,6 +4,7 @@ import dev.mainstay.endpoint.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /** A bucket for the backups of a playground, on an S3 server that listens on its bridge. */
 final class BackupBucket implements AutoCloseable {
@@ -12,6 +13,11 @@ final class BackupBucket implements AutoCloseable {
   private final S3Server server;
 
   BackupBucket(Cluster cluster, Path directory) throws IOException, InterruptedException {
+    this(cluster, directory, Duration.ZERO);
+  }
+
+  BackupBucket(Cluster cluster, Path directory, Duration cacheTime)
+      throws IOException, InterruptedException {
     Files.createDirectories(directory.resolve("s3/backups"));
     identity = Files.writeString(directory.resolve("etcd.key"), EtcdE2E.IDENTITY + "\n");
     secretKey = Files.writeString(directory.resolve("secret-key"), S3Server.SECRET_KEY + "\n");
@@ -19,7 +25,7 @@ final class BackupBucket implements AutoCloseable {
         Program.local(
                 "ip", "-o", "route", "get", cluster.playground.hosts().getFirst().address().value())
             .replaceFirst("(?s).* src (\\S+) .*", "$1");
-    server = new S3Server(address, directory.resolve("s3"));
+    server = new S3Server(address, directory.resolve("s3"), cacheTime);
   }
 
   /** The lines for the cluster file. */
@@ -32,6 +38,12 @@ final class BackupBucket implements AutoCloseable {
         s3: {url: "%s/backups/k8s", accessKey: %s, secretKey: {file: %s}}
     """
         .formatted(EtcdE2E.RECIPIENT, server.url(), S3Server.ACCESS_KEY, secretKey);
+  }
+
+  /** The value of the key {@code volumes}. */
+  String volumes(String every) {
+    return "{backup: {every: %s, keep: 2, password: \"it's a $ecret\", s3: {url: \"%s/backups/volumes\", accessKey: %s, secretKey: {file: %s}}}}"
+        .formatted(every, server.url(), S3Server.OTHER_ACCESS_KEY, secretKey);
   }
 
   void stop() {

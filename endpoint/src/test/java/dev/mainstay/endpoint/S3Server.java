@@ -15,6 +15,9 @@ public final class S3Server implements AutoCloseable {
   public static final String ACCESS_KEY = "test-access-key";
   public static final String SECRET_KEY = "test/secret+key";
 
+  /** A second identity, with the same secret key. */
+  public static final String OTHER_ACCESS_KEY = "other-access-key";
+
   private static final Duration START = Duration.ofSeconds(60);
 
   private final Process process;
@@ -22,6 +25,14 @@ public final class S3Server implements AutoCloseable {
 
   /** Listens on a free port of the IPv4 address {@code address}, and returns when it is ready. */
   public S3Server(String address, Path directory) throws IOException, InterruptedException {
+    this(address, directory, Duration.ZERO);
+  }
+
+  /**
+   * Without a cache, changes on the disk show immediately, but each directory keeps a core busy.
+   */
+  public S3Server(String address, Path directory, Duration cacheTime)
+      throws IOException, InterruptedException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName(address))) {
       port = free.getLocalPort();
@@ -35,7 +46,8 @@ public final class S3Server implements AutoCloseable {
                 "s3",
                 directory.toString(),
                 "--addr=" + address + ":" + port,
-                "--dir-cache-time=0s",
+                "--dir-cache-time=" + cacheTime.toSeconds() + "s",
+                "--auth-key=" + OTHER_ACCESS_KEY + "," + SECRET_KEY,
                 "--auth-key=" + ACCESS_KEY + "," + SECRET_KEY)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)

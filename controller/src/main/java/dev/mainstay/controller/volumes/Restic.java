@@ -18,8 +18,6 @@ record Restic(List<String> command) {
   static final String DUMP = "dump";
 
   private static final int NO_REPOSITORY = 10;
-  private static final int LOCKED = 11;
-  private static final int WRONG_PASSWORD = 12;
   private static final Duration MAINTENANCE = Duration.ofHours(1);
 
   /**
@@ -102,27 +100,9 @@ record Restic(List<String> command) {
   }
 
   private static String require(Programs.Result result) {
-    String reason =
-        switch (result.status()) {
-          case 0 -> "";
-          case LOCKED ->
-              "another process has locked the repository; the lock of a dead process expires after"
-                  + " 30 minutes";
-          case WRONG_PASSWORD -> "the existing backups have another password";
-          default ->
-              "restic exited with status " + result.status() + ": " + firstError(result.errors());
-        };
-    if (!reason.isEmpty()) {
-      throw new IllegalStateException(reason);
+    if (result.status() != 0) {
+      throw new IllegalStateException(ResticErrors.describe(result.status(), result.errors()));
     }
     return result.output();
-  }
-
-  private static String firstError(String errors) {
-    return errors
-        .lines()
-        .findFirst()
-        .orElse("")
-        .replaceFirst("^[{].*?\"message\":\"(.*)\"[}].*", "$1");
   }
 }

@@ -2,11 +2,9 @@ package dev.mainstay.server.health;
 
 import dev.mainstay.cluster.volumes.status.VolumeList;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.VolumeBackupSpec;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.operations.json.ProblemJson;
 import dev.mainstay.operations.json.VolumesJson;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -37,29 +35,17 @@ public record VolumeCheck(
           Optional.of("No check has found the add-on local-storage in this cluster."));
 
   public static VolumeCheck of(ClusterSpec spec, VolumeList list, Instant now) {
-    Optional<VolumeBackupSpec> backups = VolumeBackupKeys.of(spec);
-    Optional<Duration> every = backups.flatMap(VolumeBackupSpec::every);
     VolumesJson.Volumes json = VolumesJson.of(list);
     return new VolumeCheck(
-        backups.isPresent(),
+        VolumeBackupKeys.of(spec).isPresent(),
         Optional.of(now),
         json.volumes(),
         list.volumes().stream()
-            .filter(volume -> every.isPresent() && isOverdue(volume, every.get(), now))
+            .filter(VolumeList.Entry::isOverdue)
             .map(VolumeList.Entry::claim)
             .toList(),
         json.problems(),
         Optional.empty());
-  }
-
-  /** The state {@code failing} hides {@code old}, but an alert must tell the two apart. */
-  private static boolean isOverdue(VolumeList.Entry volume, Duration every, Instant now) {
-    return volume.backups().equals("old")
-        || (volume.backups().equals("failing")
-            && volume
-                .lastBackup()
-                .filter(last -> !now.isAfter(last.time().plus(every.multipliedBy(2))))
-                .isEmpty());
   }
 
   /** This result after a later query has failed. */

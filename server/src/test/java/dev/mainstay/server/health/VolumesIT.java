@@ -110,6 +110,7 @@ final class VolumesIT {
         Optional.empty(),
         "restore",
         state,
+        hoursAgo > 2,
         Optional.of(
             new BackupInfo(claim, "0123abcd", NOW.minusSeconds(3600L * hoursAgo), 1, "live")),
         "move",

@@ -5,6 +5,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.etcd.bucket.Bucket;
 import dev.mainstay.cluster.etcd.bucket.BucketAccess;
 import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.remote.ScriptError;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.ClusterVolumes;
 import dev.mainstay.cluster.volumes.Transfer;
@@ -13,6 +15,7 @@ import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.controller.volumes.BackupState;
 import dev.mainstay.controller.volumes.ClaimOptions;
+import dev.mainstay.controller.volumes.ResticErrors;
 import dev.mainstay.controller.volumes.Snapshot;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.BucketSpec;
@@ -21,6 +24,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.file.VolumeBackupKeys;
+import dev.mainstay.ssh.Output;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -119,7 +123,7 @@ public record VolumeBackups(VolumeContext context) {
         Message.of(
             "Fix the cause, then run %s. For the details of a scheduled backup, run %s.",
             mainstay("volumes backup " + volume.claim()),
-            mainstay("logs " + context.shortName(volume.node()) + " volume-backup")));
+            mainstay("logs " + context.shortName(volume.node()) + " mainstay")));
   }
 
   /** The backups of {@code claims}, or of all claims in the bucket if there are none. */
@@ -166,23 +170,45 @@ public record VolumeBackups(VolumeContext context) {
   }
 
   /** The complete backups of {@code claim}, oldest first. Any running node can list them. */
-  public List<Snapshot> of(ClaimName claim) {
+  public List<Snapshot> of(ClaimName claim) throws InterruptedException {
     String subject = "the backups of " + claim;
+    Failure last = Queries.failed(subject, "no host is available");
     // A master is less likely to be compromised, and to be the node that was lost.
-    List<NodeSpec> nodes =
+    for (NodeSpec node :
         Stream.concat(context.spec().masters().stream(), context.spec().workers().stream())
-            .limit(5)
-            .toList();
-    String output =
-        new Queries(context.remote())
-            .require(
-                nodes,
-                subject,
-                "volumes/backup/snapshots",
-                List.of(claim.toString()),
-                Duration.ofMinutes(2));
+            .toList()) {
+      try {
+        return parse(
+            subject,
+            context
+                .remote()
+                .look(
+                    node,
+                    "volumes/backup/snapshots",
+                    List.of(claim.toString()),
+                    Duration.ofMinutes(2)),
+            node);
+      } catch (Failure unavailable) {
+        if (!(unavailable instanceof Failure.Unreachable)
+            && !unavailable.code().equals(ScriptError.VOLUME_BACKUPS_NOT_INSTALLED)) {
+          throw unavailable;
+        }
+        last = unavailable;
+      }
+    }
+    throw last;
+  }
+
+  private static List<Snapshot> parse(String subject, Output output, NodeSpec node) {
+    if (RemoteScripts.reports(output, ScriptError.VOLUME_BACKUPS_NOT_INSTALLED)) {
+      throw RemoteScripts.failure(node, "listing backups", output);
+    }
+    if (!output.isSuccess()) {
+      throw Queries.failed(
+          subject, node.name() + ": " + ResticErrors.describe(output.exit(), output.stderr()));
+    }
     try {
-      return Snapshot.parse(output).stream()
+      return Snapshot.parse(output.stdout()).stream()
           .filter(snapshot -> snapshot.backup().isPresent())
           .toList();
     } catch (IllegalArgumentException | DateTimeParseException unreadable) {

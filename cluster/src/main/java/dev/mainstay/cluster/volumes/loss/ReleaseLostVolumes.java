@@ -75,7 +75,8 @@ public record ReleaseLostVolumes(String node, List<ClaimName> claims, boolean is
   }
 
   /** The bucket must still have the backup that the node has reported. */
-  private Transfer.Origin origin(VolumeContext context, LostVolumes lost, Volume volume) {
+  private Transfer.Origin origin(VolumeContext context, LostVolumes lost, Volume volume)
+      throws InterruptedException {
     Backup backup = volume.lastBackup().orElseThrow();
     Snapshot snapshot =
         new VolumeBackups(context)

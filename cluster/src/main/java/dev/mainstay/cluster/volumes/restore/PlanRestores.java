@@ -136,18 +136,19 @@ public final class PlanRestores {
     return snapshot.backup().orElseThrow().kind() == Backup.Kind.DUMP;
   }
 
-  private Transfer resumable(Transfer open, ClaimName from, String target) {
+  private Transfer resumable(Transfer open, ClaimName from, String target)
+      throws InterruptedException {
+    String id =
+        request.backup().isEmpty()
+            ? ""
+            : ChooseSnapshot.of(from, backups.of(from), request.backup()).id();
     boolean isSame =
         open.kind() == Transfer.Kind.RESTORE
             && List.of("", open.target()).contains(target)
             && open.items().stream()
                 .flatMap(item -> item.origin().stream())
                 .anyMatch(origin ->
-                    origin.claim().equals(from.toString())
-                        && (request.backup().isEmpty()
-                            || ChooseSnapshot.of(from, backups.of(from), request.backup())
-                                .id()
-                                .equals(origin.backup().id())));
+                    origin.claim().equals(from.toString()) && origin.backup().id().startsWith(id));
     if (!isSame) {
       throw open.refusal(context.spec());
     }

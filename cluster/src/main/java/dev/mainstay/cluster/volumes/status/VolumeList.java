@@ -33,6 +33,7 @@ public record VolumeList(List<Entry> volumes, List<Problem> problems) {
    * @param bytes the disk usage; empty if it was not measured
    * @param policy {@code wait}, {@code discard} or {@code restore}
    * @param backups {@code off}, {@code ok}, {@code old} or {@code failing}
+   * @param isOverdue whether its backup is old, even if it is also failing
    * @param transfer the kind of an unfinished transfer, such as {@code move}; empty if there is
    *     none
    * @param copies its unused directories, each as {@code NODE:PATH}
@@ -45,6 +46,7 @@ public record VolumeList(List<Entry> volumes, List<Problem> problems) {
       Optional<Long> bytes,
       String policy,
       String backups,
+      boolean isOverdue,
       Optional<BackupInfo> lastBackup,
       String transfer,
       List<String> copies) {}
@@ -84,6 +86,7 @@ public record VolumeList(List<Entry> volumes, List<Problem> problems) {
                           ? "failing"
                           : health.isOverdue(one) ? "old" : "ok")
                   .orElse("off"),
+              volume.filter(health::isOverdue).isPresent(),
               volume.flatMap(Volume::lastBackup).map(backup -> BackupInfo.of(claim, backup)),
               all.unfinished(claim).map(one -> one.kind().word()).orElse(""),
               all.copies(claim).stream()

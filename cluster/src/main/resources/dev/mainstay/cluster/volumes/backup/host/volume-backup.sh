@@ -12,9 +12,12 @@ run_agent() {
 
 # Runs restic for the claim $1.
 run_restic() {
+  local limit=()
+  # restic retries a request for 15 minutes. Every use of a repository starts with one of these.
+  case $2 in unlock | snapshots) limit=(timeout 45) ;; esac
   # shellcheck disable=SC1091  # it exists only on nodes
   . /etc/mainstay/volume-backup.env
-  exec /usr/local/lib/mainstay/restic/bin/restic --repo "s3:${BUCKET_URL:?}/$1" -o s3.bucket-lookup=path --retry-lock 1m \
+  exec "${limit[@]}" /usr/local/lib/mainstay/restic/bin/restic --repo "s3:${BUCKET_URL:?}/$1" -o s3.bucket-lookup=path --retry-lock 1m \
     --cache-dir /var/lib/mainstay/restic --cleanup-cache "${@:2}"
 }
 
