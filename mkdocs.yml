@@ -52,6 +52,7 @@ nav:
           - docs/tasks/pools.md
           - docs/tasks/prepare-hosts.md
           - docs/tasks/remove-nodes.md
+          - docs/tasks/move-volumes.md
           - docs/tasks/replace-nodes.md
           - docs/tasks/reboot.md
           - docs/tasks/change-addresses.md
@@ -72,6 +73,8 @@ nav:
           - docs/tasks/back-up-and-restore.md
           - docs/tasks/upload-backups.md
           - docs/tasks/recover-etcd.md
+          - docs/tasks/back-up-volumes.md
+          - docs/tasks/lost-volumes.md
           - docs/tasks/failover.md
           - docs/tasks/fencing.md
           - docs/tasks/autopilot.md
@@ -121,6 +124,7 @@ nav:
           - docs/troubleshooting/ssh.md
           - docs/troubleshooting/status.md
           - docs/troubleshooting/upgrades.md
+          - docs/troubleshooting/volumes.md
           - Earlier etcd messages: docs/etcd.md
   - Design:
       - docs/design/architecture.md
@@ -140,6 +144,7 @@ nav:
       - bench/README.md
       - bench/addons/RESULTS.md
       - bench/etcd/RESULTS.md
+      - bench/volumes/RESULTS.md
       - bench/failover/RESULTS.md
       - bench/move/RESULTS.md
       - bench/autopilot/RESULTS.md
@@ -187,3 +192,4 @@ nav:
           - docs/decisions/0034-autopilot.md
           - docs/decisions/0035-node-controller.md
           - docs/decisions/0036-java-runtime.md
+          - docs/decisions/0037-volumes.md

@@ -21,8 +21,8 @@ public final class ApplyOptions {
           "Reinstall node NAME on the machine at its address in the cluster file. That machine can"
               + " be a new one or the node's current one. The old node is removed from the cluster"
               + " first. Also confirms that NAME moves between masters and workers. A node of a"
-              + " group gets a successor instead, and its server is deleted with its data. Can be"
-              + " repeated.")
+              + " group gets a successor instead, and its server is deleted with the data that"
+              + " cannot move. Can be repeated.")
   List<String> replace = List.of();
 
   @Option(
