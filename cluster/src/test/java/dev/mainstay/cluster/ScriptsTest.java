@@ -155,7 +155,19 @@ final class ScriptsTest {
           "verify/image",
           "verify/serve",
           "verify/streams",
-          "verify/write");
+          "verify/write",
+          // These can run for hours, so they have their own lock.
+          "volumes/backup/now",
+          "volumes/backup/restore",
+          "volumes/backup/snapshots",
+          "volumes/delete",
+          "volumes/inspect",
+          "volumes/move/close",
+          "volumes/move/flush",
+          "volumes/move/open",
+          "volumes/move/receive",
+          "volumes/move/send",
+          "volumes/unused");
 
   private static String own(String name) throws IOException {
     return Files.readString(FOLDER.resolve(name + ".sh"));

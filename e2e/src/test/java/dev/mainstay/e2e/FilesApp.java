@@ -132,7 +132,9 @@ record FilesApp(Cluster cluster, String name) {
     return nodes.stream()
         .flatMap(node ->
             cluster
-                .on(node, "ls " + PARENT + " 2> /dev/null | grep _data-" + name + "-0 || true")
+                .on(
+                    node,
+                    "ls -p " + PARENT + " 2> /dev/null | grep -e _data-" + name + "-0.*/ || true")
                 .lines()
                 .map(directory -> node + ":" + directory))
         .toList();

@@ -52,8 +52,8 @@ final class VolumeBackupsE2E {
     bucket = new BackupBucket(CLUSTER, directory, Duration.ofMinutes(5));
     Files.writeString(
         CLUSTER.playground.clusterFile(), bucket.settings(), StandardOpenOption.APPEND);
-    CLUSTER.set("addons", "{local-storage: {}, " + Postgres.addon() + "}");
-    CLUSTER.set("volumes", bucket.volumes("1d"));
+    CLUSTER.set("addons", "{local-storage: {}}");
+    CLUSTER.set("volumes", bucket.volumes("never"));
     CLUSTER.applyTwice();
     APP.create();
   }
@@ -91,9 +91,25 @@ final class VolumeBackupsE2E {
     return result.toString();
   }
 
+  /** The server would not accept the large image of the database as a file. */
   @Test
   @Order(1)
+  void theServerMovesAndRestoresAVolume(@TempDir Path data) throws Exception {
+    String source = APP.node();
+    ServerVolumes.moveAndRestore(
+        CLUSTER,
+        data,
+        APP.claim(),
+        workers().stream().filter(node -> !node.equals(source)).findFirst().orElseThrow());
+    assertThat(APP.node()).isNotEqualTo(source);
+  }
+
+  @Test
+  @Order(2)
   void nodesBackUpByThemselvesWithoutTheCredentialsOfEtcd() throws IOException {
+    CLUSTER.set("addons", "{local-storage: {}, " + Postgres.addon() + "}");
+    CLUSTER.set("volumes", bucket.volumes("5m"));
+    CLUSTER.succeeds("apply", "--yes");
     await()
         .atMost(Duration.ofMinutes(4))
         .pollInterval(Duration.ofSeconds(5))
@@ -112,12 +128,12 @@ final class VolumeBackupsE2E {
         "volumes", bucket.volumes("never").replace(S3Server.OTHER_ACCESS_KEY, S3Server.ACCESS_KEY));
     assertThat(fails(3, "plan")).contains("volume-backup-settings-invalid");
     CLUSTER.set("volumes", bucket.volumes("never"));
-    CLUSTER.applyTwice();
+    CLUSTER.succeeds("apply", "--yes");
   }
 
   /** restic 3219: the lock of a killed process blocked a repository for weeks. */
   @Test
-  @Order(2)
+  @Order(3)
   void aRestoreKeepsWhatItReplacesAndAStaleLockBlocksNothing() {
     assertThat(backUp(APP.claim()).path("kind").asString()).isEqualTo("live");
     String source = APP.node();
@@ -153,7 +169,7 @@ final class VolumeBackupsE2E {
 
   /** K8up 910 counted a failed dump as a success, and 1109 truncated a large one. */
   @Test
-  @Order(3)
+  @Order(4)
   void onlyACompleteDumpIsABackup() {
     String annotate = "annotate --overwrite pvc " + Postgres.CLAIM + " mainstay.dev/backup-command";
     List<String> before = ids(DATABASE_CLAIM);
@@ -183,18 +199,6 @@ final class VolumeBackupsE2E {
         .atMost(Duration.ofMinutes(1))
         .until(() -> !CLUSTER.on(node, "ls " + FilesApp.PARENT).contains("_import"));
     CLUSTER.kubectl(annotate + "- mainstay.dev/backup=paused");
-  }
-
-  @Test
-  @Order(4)
-  void theServerMovesAndRestoresAVolume(@TempDir Path data) throws Exception {
-    String source = APP.node();
-    ServerVolumes.moveAndRestore(
-        CLUSTER,
-        data,
-        APP.claim(),
-        workers().stream().filter(node -> !node.equals(source)).findFirst().orElseThrow());
-    assertThat(APP.node()).isNotEqualTo(source);
   }
 
   @Test

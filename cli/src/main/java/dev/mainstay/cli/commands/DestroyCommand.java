@@ -6,7 +6,9 @@ import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.VolumesText;
 import dev.mainstay.cluster.etcd.BackupEtcd;
 import dev.mainstay.cluster.volumes.VolumeError;
+import dev.mainstay.cluster.volumes.backup.BackupInfo;
 import dev.mainstay.cluster.volumes.backup.VolumeBackups;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.operations.BackupOperation;
@@ -16,6 +18,7 @@ import dev.mainstay.operations.volumes.VolumeQueries;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -44,6 +47,10 @@ public final class DestroyCommand extends ClusterCommand {
     if (VolumeBackupKeys.of(cluster.spec()).isPresent()
         && wantsBackup(cluster, "Back up the volumes to their bucket first?")) {
       backUpVolumes(cluster);
+    } else if (backup && cluster.spec().has(BuiltInAddon.LOCAL_STORAGE)) {
+      session
+          .terminal()
+          .tell("The volumes are not backed up, because `volumes.backup` is not set.");
     }
     if (wantsBackup(cluster, "Save a last etcd backup on this machine first?")) {
       BackupEtcd.Made made =
@@ -82,6 +89,18 @@ public final class DestroyCommand extends ClusterCommand {
           VolumeError.VOLUME_BACKUP_FAILED,
           "nothing was deleted, because not all volumes were backed up",
           "Fix the cause, or run the command without a backup.");
+    }
+    String live =
+        made.backups().stream()
+            .filter(one -> one.kind().equals("live"))
+            .map(BackupInfo::claim)
+            .collect(Collectors.joining(", "));
+    if (!live.isEmpty()) {
+      throw new Failure.Failed(
+          VolumeError.VOLUME_BACKUP_FAILED,
+          "nothing was deleted, because these volumes changed during their backup: " + live,
+          "Stop their pods, or annotate the claims with mainstay.dev/backup=paused. If these"
+              + " backups are good enough, run the command without a backup.");
     }
   }
 }

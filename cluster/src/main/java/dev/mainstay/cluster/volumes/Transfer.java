@@ -80,6 +80,8 @@ public record Transfer(
     BOUND,
     /** It is finished, and the old directories stay until the user discards them. */
     KEPT,
+    /** It was canceled. The old directories may be incomplete, but they may be the only copy. */
+    INCOMPLETE,
     /** It is finished, and the old directories are not usable. Only their deletion is left. */
     LEFTOVER
   }
@@ -229,7 +231,7 @@ public record Transfer(
 
   /** Whether the claims no longer depend on this transfer. */
   public boolean hasFinished() {
-    return stage == Stage.KEPT || stage == Stage.LEFTOVER;
+    return stage.compareTo(Stage.KEPT) >= 0;
   }
 
   /** Whether it is unfinished, and needs {@code node}. */
@@ -269,10 +271,11 @@ public record Transfer(
             + kind.word()
             + " is unfinished"
             + (stage == Stage.SWITCHING ? ", so its pods may be unable to start" : ""),
-        Message.of(
-            "Unless that run is still active, run %s to finish it, or %s to go back.",
-            mainstay(resume),
-            mainstay("volumes " + (kind == Kind.UNDO ? "discard " : "undo ") + claim)));
+        kind == Kind.UNDO
+            ? Message.of("Unless that run is still active, run %s to finish it.", mainstay(resume))
+            : Message.of(
+                "Unless that run is still active, run %s to finish it, or %s to go back.",
+                mainstay(resume), mainstay("volumes undo " + claim)));
   }
 
   /** Refuses another change of its claims or its nodes. */

@@ -14,10 +14,7 @@ public interface VolumeAction extends RunnableAction {
 
   @Override
   default boolean run(StepContext context, Progress progress) throws InterruptedException {
-    run(
-        VolumeContext.of(
-            context.spec(), context.facts(), context.remote(), context.observe().clock()),
-        progress);
+    run(VolumeContext.of(context), progress);
     return true;
   }
 }

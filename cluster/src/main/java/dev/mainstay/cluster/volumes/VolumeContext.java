@@ -12,6 +12,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.remote.GoJson;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -74,6 +75,11 @@ public final class VolumeContext {
         facts.reachable(spec.masters()),
         facts.removals().stream().filter(NodeRemoval::serves).map(NodeRemoval::node).toList(),
         clock);
+  }
+
+  /** For a step of an apply. */
+  public static VolumeContext of(StepContext step) {
+    return of(step.spec(), step.facts(), step.remote(), step.observe().clock());
   }
 
   public ClusterSpec spec() {

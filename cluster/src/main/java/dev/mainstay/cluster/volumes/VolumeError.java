@@ -4,10 +4,15 @@ import dev.mainstay.model.ErrorCode;
 
 /** Error codes for the volumes of the add-on local-storage. */
 public enum VolumeError implements ErrorCode {
+  /** An annotation of a claim or of its StorageClass has an invalid value. Correct it. */
   VOLUME_ANNOTATION_INVALID,
   VOLUME_BACKUP_AMBIGUOUS,
   VOLUME_BACKUP_FAILED,
   VOLUME_BACKUP_MISSING,
+  /**
+   * A volume has no recent backup. Check that its node is running, and run {@code mainstay volumes
+   * backup}.
+   */
   VOLUME_BACKUP_OLD,
   VOLUME_BACKUP_SETTINGS_INVALID,
   VOLUME_CANNOT_MOVE,

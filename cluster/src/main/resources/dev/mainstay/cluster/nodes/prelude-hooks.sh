@@ -4,7 +4,7 @@ before_api_server_stops() { hand_over_virtual_ip; }
 before_reset() {
   remove_virtual_ip
   remove_failover
-  remove_volume_backups
+  remove_volume_tools
 }
 # keepalived announces the virtual IP with ARP, which the firewall rules of a drill do not drop.
 after_network_is_cut() { [ ! -d /run/mainstay-virtual-ip ] || stop_units mainstay-virtual-ip.service; }

@@ -25,7 +25,8 @@ record BackUpVolume(
     LocalVolume volume, ClaimOptions options, Restic restic, Supplier<Containers> containers) {
   private static final Duration TIMEOUT = Duration.ofHours(12);
 
-  private record Saved(String id, Backup.Kind kind) {}
+  /** {@code problem} is why it is not the kind that the claim asks for; it may be empty. */
+  private record Saved(String id, Backup.Kind kind, String problem) {}
 
   /** Returns the new state. A failure keeps the last backup of {@code before}. */
   BackupState run(BackupState before, int keep) {
@@ -45,7 +46,7 @@ record BackUpVolume(
                   () -> new IllegalStateException("the bucket does not list the new backup"));
       last = snapshot.backup();
       restic.delete(snapshot.displaced(all, keep));
-      return new BackupState(volume.path(), last, "");
+      return new BackupState(volume.path(), last, saved.problem());
     } catch (RuntimeException failed) {
       return new BackupState(
           volume.path(),
@@ -61,23 +62,43 @@ record BackUpVolume(
       return new Saved(
           restic.save(
               containers.get().dump(options.get(ClaimOptions.CONTAINER), command), tags, TIMEOUT),
-          Backup.Kind.DUMP);
+          Backup.Kind.DUMP,
+          "");
     }
     Instant start = directory.settle();
-    Saved saved = saveFiles(directory, tags, start, TIMEOUT);
-    if (saved.kind() == Backup.Kind.CONSISTENT || !options.mayPause()) {
-      return saved;
+    try {
+      Saved live = saveFiles(directory, tags, start, TIMEOUT);
+      if (live.kind() == Backup.Kind.CONSISTENT || !options.mayPause()) {
+        return live;
+      }
+      directory.markChangedSince(start);
+      return savePaused(directory, tags, live);
+    } finally {
+      directory.markChangedSince(start);
     }
-    return containers
-        .get()
-        .whilePaused(() -> saveFiles(directory, tags, Instant.now(), Containers.LONGEST_PAUSE));
+  }
+
+  /**
+   * Without a backup, the volume would be due again soon, and its containers would keep pausing.
+   */
+  private Saved savePaused(VolumeDirectory directory, List<String> tags, Saved live) {
+    try {
+      return containers
+          .get()
+          .whilePaused(() -> saveFiles(directory, tags, Instant.now(), Containers.LONGEST_PAUSE));
+    } catch (IllegalStateException failed) {
+      return new Saved(
+          live.id(),
+          live.kind(),
+          "only the live files were saved, because the pause failed: " + failed.getMessage());
+    }
   }
 
   private Saved saveFiles(
       VolumeDirectory directory, List<String> tags, Instant start, Duration timeout) {
     String id = restic.save(volume.path(), tags, timeout);
     return new Saved(
-        id, directory.hasChangedSince(start) ? Backup.Kind.LIVE : Backup.Kind.CONSISTENT);
+        id, directory.hasChangedSince(start) ? Backup.Kind.LIVE : Backup.Kind.CONSISTENT, "");
   }
 
   /** A restore into another cluster creates the volume from these. */

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,8 @@ public record BackupAgent(AgentSettings settings, NodeClient api) {
                 .filter(
                     volume -> volume.node().equals(settings.node()) && !volume.claimUid().isEmpty())
                 .ifPresent(volumes::add));
+    // A volume that has failed may hang again.
+    volumes.sort(Comparator.comparing(volume -> !BackupState.of(volume, node).error().isEmpty()));
     Map<String, BackupState> states = new TreeMap<>();
     Map<LocalVolume, ClaimOptions> wanted = new LinkedHashMap<>();
     for (LocalVolume volume : volumes) {
@@ -102,13 +105,12 @@ public record BackupAgent(AgentSettings settings, NodeClient api) {
 
   /** A backup from the future shows that the clock was wrong. */
   private boolean isDue(BackupState state) {
-    return !state.error().isEmpty()
-        || state
-            .last()
-            .filter(last ->
-                Duration.between(last.started(), Instant.now()).abs().toSeconds()
-                    < settings.dueSeconds())
-            .isEmpty();
+    return state
+        .last()
+        .filter(last ->
+            Duration.between(last.started(), Instant.now()).abs().toSeconds()
+                < settings.dueSeconds())
+        .isEmpty();
   }
 
   private Containers containers(LocalVolume volume) {

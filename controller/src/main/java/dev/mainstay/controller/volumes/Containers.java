@@ -1,6 +1,7 @@
 package dev.mainstay.controller.volumes;
 
 import dev.mainstay.controller.linux.Programs;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,6 +12,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -24,6 +27,9 @@ record Containers(List<Container> all, List<String> script) {
   /** The script resumes the containers by itself soon after this time. */
   static final Duration LONGEST_PAUSE = Duration.ofSeconds(60);
 
+  /** A command that hangs would keep the node from backing up its other volumes. */
+  private static final Duration LONGEST_SILENCE = Duration.ofMinutes(10);
+
   private static final Duration STEP = Duration.ofSeconds(10);
 
   /** The marker follows only a complete output. A pipeline fails if any of its commands fails. */
@@ -31,7 +37,9 @@ record Containers(List<Container> all, List<String> script) {
       """
       shell=sh options=
       if command -v bash > /dev/null; then shell=bash; fi
-      if $shell -c 'set -o pipefail' 2> /dev/null; then options='-o pipefail'; fi
+      if $shell -c 'set -o pipefail' 2> /dev/null; then options='-o pipefail'; else case $1 in *\\|*)
+        echo 'The command has a pipeline, whose errors the shell of this container would hide.' >&2; exit 1 ;;
+      esac; fi
       $shell -e $options -c "$1" && printf %s "$2"
       """;
 
@@ -97,7 +105,8 @@ record Containers(List<Container> all, List<String> script) {
               .start();
       try (InputStream in = process.getInputStream()) {
         process.getOutputStream().close();
-        long size = copyWithout(marker.getBytes(StandardCharsets.US_ASCII), in, out);
+        long size =
+            copyWithout(marker.getBytes(StandardCharsets.US_ASCII), watched(in, process), out);
         int status = process.onExit().join().exitValue();
         if (status != 0 || size <= 0) {
           throw new IllegalStateException(
@@ -108,6 +117,24 @@ record Containers(List<Container> all, List<String> script) {
         }
       } finally {
         process.destroyForcibly();
+      }
+    };
+  }
+
+  /** Kills {@code process} if one read takes too long. */
+  private static InputStream watched(InputStream output, Process process) {
+    return new FilterInputStream(output) {
+      @Override
+      public int read(byte[] buffer, int offset, int length) throws IOException {
+        CompletableFuture<Boolean> read = new CompletableFuture<>();
+        var _ =
+            read.orTimeout(LONGEST_SILENCE.toSeconds(), TimeUnit.SECONDS)
+                .exceptionally(_ -> process.toHandle().destroyForcibly());
+        try {
+          return super.read(buffer, offset, length);
+        } finally {
+          read.complete(true);
+        }
       }
     };
   }

@@ -71,18 +71,26 @@ public record Snapshot(
 
   /**
    * The snapshots that this new backup makes obsolete. It displaces only backups of the same claim
-   * and the same data, so a volume that has started empty never displaces a good backup.
+   * and the same data, so a volume that has started empty never displaces a good backup. The newest
+   * backup that is not live always stays.
    */
   List<Snapshot> displaced(List<Snapshot> all, int keep) {
     List<Snapshot> others =
         all.reversed().stream()
             .filter(one -> !one.id.equals(id) && one.tag(CLAIM_UID).equals(tag(CLAIM_UID)))
             .toList();
+    List<Snapshot> earlier =
+        others.stream()
+            .filter(one -> one.backup().isPresent() && one.tag(SERIES).equals(tag(SERIES)))
+            .toList();
+    Snapshot reliable =
+        Stream.concat(Stream.of(this), earlier.stream())
+            .filter(one -> !one.tag(KIND).equals(Backup.Kind.LIVE.word()))
+            .findFirst()
+            .orElse(this);
     return Stream.concat(
             others.stream().filter(one -> one.backup().isEmpty()),
-            others.stream()
-                .filter(one -> one.backup().isPresent() && one.tag(SERIES).equals(tag(SERIES)))
-                .skip(keep - 1L))
+            earlier.stream().skip(keep - 1L).filter(one -> !one.equals(reliable)))
         .toList();
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The directory of a volume. Its methods throw {@link IllegalStateException}. */
 record VolumeDirectory(Path path) {
@@ -65,16 +66,23 @@ record VolumeDirectory(Path path) {
 
   /** A file that vanishes during the search is a change too. */
   boolean hasChangedSince(Instant time) {
-    Programs.Result found =
-        Programs.run(
-            Duration.ofHours(1),
-            "",
-            "find",
-            path.toString(),
-            "-newerct",
-            "@" + BigDecimal.valueOf(time.toEpochMilli(), 3),
-            "-print",
-            "-quit");
+    Programs.Result found = findChanged(time, "-print", "-quit");
     return found.status() != 0 || !found.output().isEmpty();
+  }
+
+  /**
+   * Makes restic read these files again, by changing their access and change times. After restic
+   * has read one, a program may have written to its dirty pages without a trace.
+   */
+  void markChangedSince(Instant time) {
+    findChanged(time, "-type", "f", "-exec", "touch", "-ach", "{}", "+");
+  }
+
+  private Programs.Result findChanged(Instant time, String... action) {
+    Stream<String> search =
+        Stream.of(
+            "find", path.toString(), "-newerct", "@" + BigDecimal.valueOf(time.toEpochMilli(), 3));
+    return Programs.run(
+        Duration.ofHours(1), "", Stream.concat(search, Stream.of(action)).toArray(String[]::new));
   }
 }

@@ -55,4 +55,16 @@ final class SnapshotTest {
     assertThat(BackupState.parse(text.formatted("--help"))).isEmpty();
     assertThat(BackupState.parse("{")).isEmpty();
   }
+
+  @Test
+  void liveBackupsDoNotDisplaceTheLastReliableOne() {
+    List<Snapshot> all =
+        List.of(
+            snapshot(1, "kind=dump"),
+            snapshot(2, "kind=consistent"),
+            snapshot(3, "kind=live"),
+            snapshot(4, "kind=live"));
+
+    assertThat(all.getLast().displaced(all, 1)).containsExactlyInAnyOrder(all.get(0), all.get(2));
+  }
 }

@@ -74,7 +74,7 @@ public final class VolumeOperation extends SinglePlanOperation {
             "The pods of these claims get the data of the backup, without anything that was written"
                 + " later."),
         new Proposal.Wording(
-            Message.from("No claim has a backup of its files."),
+            Message.from("No claim is left to restore."),
             Message.from("The volumes are restored."),
             request.command()));
   }

@@ -154,10 +154,7 @@ public record RetireDeadNode(
   }
 
   private LostVolumes lostVolumes(StepContext context, NodeSpec node) {
-    return new LostVolumes(
-        VolumeContext.of(
-            context.spec(), context.facts(), context.remote(), context.observe().clock()),
-        applied.kubernetesName(node).value());
+    return new LostVolumes(VolumeContext.of(context), applied.kubernetesName(node).value());
   }
 
   /** Its volumes that are to be discarded or restored. */

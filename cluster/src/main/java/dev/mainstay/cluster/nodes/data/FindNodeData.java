@@ -68,7 +68,8 @@ public final class FindNodeData {
     List<String> found = new ArrayList<>(volumes.pinned());
     for (Transfer transfer : transfers()) {
       boolean isKept =
-          transfer.stage() == Transfer.Stage.KEPT && transfer.source().equals(node.value());
+          List.of(Transfer.Stage.KEPT, Transfer.Stage.INCOMPLETE).contains(transfer.stage())
+              && transfer.source().equals(node.value());
       if (isKept || (transfer.needs(node.value()) && !isFinishedBy(saved, transfer, node))) {
         found.add(transfer.describe());
       }

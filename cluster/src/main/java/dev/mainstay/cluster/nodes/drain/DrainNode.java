@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -286,15 +287,32 @@ public final class DrainNode {
   public boolean undrain(NodeSpec node) throws InterruptedException {
     KubeClient api =
         KubeClient.doing("uncordoning " + node.name(), remote, controlPlane.readyMaster());
-    String path = ApiKind.NODE.path("", spec.kubernetesName(node).value());
-    String leaving =
-        api.get(ApiRequest.get(path)).at("/metadata/annotations").path(LEAVING).asString("");
+    String name = spec.kubernetesName(node).value();
+    JsonNode found = api.get(ApiRequest.get(ApiKind.NODE.path("", name)));
+    api.change(List.of(undrain(name, leaving(found))));
+    return leaving(found).equals("cordoned");
+  }
+
+  /** Whether Mainstay has begun to drain {@code node}. */
+  public static boolean isMarked(JsonNode node) {
+    return !leaving(node).isEmpty();
+  }
+
+  /** The request that reverts the mark and the cordon of a drain. */
+  public static ApiRequest undrain(JsonNode node) {
+    return undrain(node.at("/metadata/name").asString(""), leaving(node));
+  }
+
+  private static ApiRequest undrain(String node, String leaving) {
     ObjectNode patch = JsonMapper.shared().createObjectNode();
     patch.withObject("/metadata/annotations").putNull(LEAVING);
     if (leaving.equals("true")) {
       patch.putObject("spec").putNull("unschedulable");
     }
-    api.change(List.of(ApiRequest.merge(path, patch)));
-    return leaving.equals("cordoned");
+    return ApiRequest.merge(ApiKind.NODE.path("", node), patch);
+  }
+
+  private static String leaving(JsonNode node) {
+    return node.at("/metadata/annotations").path(LEAVING).asString("");
   }
 }

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.volumes.loss;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.steps.StepContext;
@@ -14,8 +16,10 @@ import dev.mainstay.cluster.volumes.transfer.Rebind;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -32,6 +36,18 @@ public record DiscardVolumes(Transfer transfer) implements VolumeAction {
 
   @Override
   public void run(VolumeContext context, Progress progress) throws InterruptedException {
+    if (isUntouched(context)) {
+      Optional<String> why = new LostVolumes(context, transfer.source()).whyNotResume(claims());
+      if (why.isPresent()) {
+        throw new Failure.Refused(
+            VolumeError.VOLUME_POLICY_BLOCKED,
+            ClaimName.join(claims()),
+            "it was not discarded, because " + why.get(),
+            Message.of(
+                "Fix the cause and run %s, or keep the volume with %s.",
+                mainstay("apply"), mainstay("volumes undo " + claims().getFirst())));
+      }
+    }
     // The provisioner could not clean up on a dead node.
     new Rebind(context).hold(transfer);
     // The new claims may have the same names.
@@ -54,6 +70,18 @@ public record DiscardVolumes(Transfer transfer) implements VolumeAction {
         "Discarded %s after the loss of %s. Its application rebuilds the replica."
             .formatted(ClaimName.join(claims()), context.shortName(transfer.source())));
     context.forget(transfer);
+  }
+
+  private boolean isUntouched(VolumeContext context) throws InterruptedException {
+    for (Transfer.Item item : transfer.items()) {
+      if (new Rebind(context)
+          .claim(item.old())
+          .filter(claim -> !Pods.isTerminating(claim))
+          .isEmpty()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static ApiRequest deletion(Transfer.Item item) {

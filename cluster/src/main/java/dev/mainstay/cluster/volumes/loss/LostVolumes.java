@@ -67,6 +67,10 @@ public record LostVolumes(VolumeContext context, String node) {
     if (volumes.getFirst().policy().kind() == LossPolicy.Kind.DISCARD) {
       return whyNotDiscard(claims, cluster);
     }
+    if (volumes.size() > 1) {
+      return Optional.of(
+          "one pod uses these volumes, and their backups are from different moments");
+    }
     if (VolumeBackupKeys.of(context.spec()).isEmpty()) {
       return Optional.of("the cluster file has no key `volumes.backup`");
     }
@@ -84,6 +88,14 @@ public record LostVolumes(VolumeContext context, String node) {
         .filter(time -> !time.isEmpty())
         .map(Instant::parse)
         .orElseGet(context::now);
+  }
+
+  /** Why an interrupted discard must not continue. The cluster may have changed since it began. */
+  Optional<String> whyNotResume(List<ClaimName> claims) throws InterruptedException {
+    Scheduling cluster = Scheduling.query(context.lists(), context.volumes());
+    return cluster.node(node).filter(Pods::isReady).isPresent()
+        ? Optional.of("the node is running again")
+        : whyNotDiscard(claims, cluster);
   }
 
   private Optional<String> whyNotDiscard(List<ClaimName> claims, Scheduling cluster)

@@ -20,7 +20,9 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -93,16 +95,26 @@ public final class PlanMoves {
             transfer.hasFinished() ? new DeleteCopy(transfer).part(context) : resume(transfer));
       }
     }
+    // A later pod may need several of the claims that have none now.
+    Map<String, List<ClaimName>> groups = new LinkedHashMap<>();
     for (List<ClaimName> group : groupsOn(source)) {
       if (group.stream().anyMatch(claim -> volumes.unfinished(claim).isEmpty())) {
-        parts.add(
-            move(
-                group,
-                source,
-                targets.candidates(successor).stream()
-                    .filter(node -> !excluded.contains(node))
-                    .toList()));
+        boolean hasPod = !Pods.using(group, targets.scheduling().pods()).isEmpty();
+        groups
+            .computeIfAbsent(
+                hasPod ? group.getFirst().toString() : group.getFirst().namespace(),
+                _ -> new ArrayList<>())
+            .addAll(group);
       }
+    }
+    for (List<ClaimName> group : groups.values()) {
+      parts.add(
+          move(
+              group,
+              source,
+              targets.candidates(successor).stream()
+                  .filter(node -> !excluded.contains(node))
+                  .toList()));
     }
     return parts;
   }

@@ -73,10 +73,7 @@ public final class ChooseTarget {
   public String choose(Need need, List<String> candidates) throws InterruptedException {
     List<String> reasons = new ArrayList<>();
     for (String node : candidates) {
-      Optional<String> why =
-          node.equals(need.source()) && scheduling.node(node).filter(Pods::isReady).isPresent()
-              ? Optional.empty()
-              : scheduling.objection(need.claims(), node);
+      Optional<String> why = scheduling.objection(need.claims(), node);
       if (why.isEmpty()
           && candidates.size() > 1
           && !scheduling.isUntainted(node)

@@ -5,7 +5,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Evaluates the selectors of the Kubernetes API. */
-final class Selectors {
+public final class Selectors {
   private Selectors() {}
 
   /** Whether {@code node} satisfies a NodeSelector. A missing one accepts every node. */
@@ -29,7 +29,7 @@ final class Selectors {
   /**
    * Whether the labels of {@code object} satisfy a LabelSelector. A missing one accepts nothing.
    */
-  static boolean selects(JsonNode selector, JsonNode object) {
+  public static boolean selects(JsonNode selector, JsonNode object) {
     return selector.isObject()
         && hasLabels(selector.path("matchLabels"), object)
         && selector

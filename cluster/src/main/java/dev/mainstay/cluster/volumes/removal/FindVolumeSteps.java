@@ -185,9 +185,7 @@ final class FindVolumeSteps {
               .map(node -> spec.kubernetesName(node).value())
               .orElse("");
       try {
-        planner
-            .awayFrom(nameOf(removal), successor, leaving)
-            .forEach(part -> steps.moves().add(new VolumeSteps.Move(removal.node(), part)));
+        steps.moves().addAll(planner.awayFrom(nameOf(removal), successor, leaving));
       } catch (Failure.Refused refused) {
         throw new Failure.Refused(
             refused.code(),

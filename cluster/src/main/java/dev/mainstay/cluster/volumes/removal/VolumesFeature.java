@@ -50,13 +50,10 @@ public final class VolumesFeature implements Feature {
   public List<Problem> warnings(PlanInput input) {
     return input.find(VolumeSteps.class).stream()
         .flatMap(steps -> steps.moves().stream())
-        .filter(move -> !move.part().note().isEmpty())
+        .filter(move -> !move.note().isEmpty())
         .map(move ->
             Problem.warning(
-                VolumeError.VOLUME_WILL_MOVE,
-                move.part().node(),
-                move.part().note(),
-                "No action is needed."))
+                VolumeError.VOLUME_WILL_MOVE, move.node(), move.note(), "No action is needed."))
         .toList();
   }
 
@@ -82,7 +79,7 @@ public final class VolumesFeature implements Feature {
                     addInTurn(
                         plan,
                         PlanMoves.PHASE,
-                        steps.moves().stream().map(VolumesFeature::cordoning).toList(),
+                        steps.moves(),
                         VolumeReason.VOLUME_ON_LEAVING_NODE,
                         Set.of()))
             .phase(PlanMoves.PHASE, PlanMoves.TITLE, Milestone.VOLUMES_SAVED),
@@ -109,16 +106,6 @@ public final class VolumesFeature implements Feature {
         section,
         plan ->
             plan.input().find(VolumeSteps.class).ifPresent(steps -> addSteps.accept(plan, steps)));
-  }
-
-  private static VolumePlan.Part cordoning(VolumeSteps.Move move) {
-    VolumePlan.Part part = move.part();
-    return new VolumePlan.Part(
-        part.node(),
-        part.what(),
-        "",
-        part.disrupts(),
-        new VolumeSteps.CordonAndMove(move.source(), part.action()));
   }
 
   private static void addInTurn(

@@ -47,11 +47,11 @@ final class ChooseSnapshot {
       throw new Failure.Refused(
           VolumeError.VOLUME_BACKUP_AMBIGUOUS,
           claim.toString(),
-          "the volume has started empty since its backup "
+          "its backups "
               + describe(earlier)
-              + ", so its latest backup "
+              + " and "
               + describe(latest.backup().orElseThrow())
-              + " may not have your data",
+              + " have unrelated data, because the volume has once started empty",
           "Nothing was changed. Choose one with `--backup ID`, or pass a time to `--backup`.");
     }
     return latest;

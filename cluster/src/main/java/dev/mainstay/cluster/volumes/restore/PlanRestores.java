@@ -67,6 +67,9 @@ public final class PlanRestores {
         begun.add(resumable(open.get(), from, target));
         continue;
       }
+      if (hasKeptCopy(to)) {
+        continue;
+      }
       List<Snapshot> all = backups.of(from);
       if (request.claims().isEmpty() && isLeftOut(from, all)) {
         continue;
@@ -116,6 +119,29 @@ public final class PlanRestores {
 
   private JsonNode storageClass(String name) {
     return volumes.classes().getOrDefault(name, MissingNode.getInstance());
+  }
+
+  /** An undo reaches only one earlier copy. This also lets {@code --all} resume. */
+  private boolean hasKeptCopy(ClaimName claim) {
+    boolean isKept =
+        volumes.copies(claim).stream().anyMatch(copy -> copy.stage() == Transfer.Stage.KEPT);
+    if (isKept && !request.claims().isEmpty()) {
+      throw new Failure.Refused(
+          VolumeError.VOLUME_COPY_KEPT,
+          claim.toString(),
+          "it still has the copy that an earlier restore has kept",
+          Message.of(
+              "Nothing was changed. Delete that copy with %s. To keep it instead of the current"
+                  + " data, run %s first.",
+              mainstay("volumes discard " + claim), mainstay("volumes undo " + claim)));
+    }
+    if (isKept) {
+      notes.add(
+          Message.of(
+              "%s is left out, because it still has the copy that an earlier restore has kept.",
+              claim));
+    }
+    return isKept;
   }
 
   private boolean isLeftOut(ClaimName claim, List<Snapshot> all) {

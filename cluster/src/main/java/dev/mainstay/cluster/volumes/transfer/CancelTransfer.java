@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.volumes.transfer;
 
-import static dev.mainstay.model.SuggestedCommand.mainstay;
-
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.Disk;
 import dev.mainstay.cluster.volumes.Transfer;
@@ -9,7 +7,6 @@ import dev.mainstay.cluster.volumes.VolumeAction;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
 import java.util.List;
@@ -29,32 +26,29 @@ record CancelTransfer(Transfer transfer) implements VolumeAction {
       context.forget(transfer);
       return;
     }
-    Transfer leftover =
-        context.save(
-            transfer.reversed(Transfer.Kind.UNDO, transfer::next).at(Transfer.Stage.LEFTOVER));
-    try {
-      if (hasSourceIntact(context)) {
-        new DeleteCopy(leftover).run(context, progress);
-        return;
-      }
-    } catch (Failure.Unreachable _) {
-      // A dead node is the usual reason for a cancellation.
+    Transfer copy = transfer.reversed(Transfer.Kind.UNDO, transfer::next);
+    if (hasSourceIntact(context)) {
+      new DeleteCopy(context.save(copy.at(Transfer.Stage.LEFTOVER))).run(context, progress);
+    } else {
+      context.save(copy.at(Transfer.Stage.INCOMPLETE));
+      progress.warn(
+          "the old directory is unavailable, so %s on %s was kept; it may be incomplete, but it may be the only copy"
+              .formatted(
+                  String.join(", ", transfer.newDirectories()),
+                  context.shortName(transfer.target())));
     }
-    progress.warn(
-        Message.of(
-                "the unfinished copy on %s was not deleted; delete it with %s",
-                context.shortName(transfer.target()),
-                mainstay("volumes discard " + claims().getFirst()))
-            .toString());
   }
 
-  /** Otherwise, the unfinished copy may be the best one that is left. */
   private boolean hasSourceIntact(VolumeContext context) throws InterruptedException {
     Optional<NodeSpec> source = context.node(transfer.source());
-    return transfer.kind() != Transfer.Kind.MOVE
-        || (source.isPresent()
-            && Disk.query(context.remote(), source.get(), transfer.oldDirectories())
-                .identities()
-                .equals(transfer.items().stream().map(Transfer.Item::identity).toList()));
+    try {
+      return transfer.kind() != Transfer.Kind.MOVE
+          || (source.isPresent()
+              && Disk.query(context.remote(), source.get(), transfer.oldDirectories())
+                  .identities()
+                  .equals(transfer.items().stream().map(Transfer.Item::identity).toList()));
+    } catch (Failure.Unreachable _) {
+      return false;
+    }
   }
 }

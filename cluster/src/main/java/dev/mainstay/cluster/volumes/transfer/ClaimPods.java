@@ -11,6 +11,7 @@ import dev.mainstay.cluster.volumes.Pods;
 import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
+import dev.mainstay.cluster.volumes.placement.Selectors;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
@@ -95,11 +96,35 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
         .reporting(progress::at)
         .<Boolean>until(() -> {
           List<JsonNode> pods = onSource();
-          return (isDead ? Optional.<String>empty() : evict(pods, true))
+          return (isDead
+                  ? Optional.<String>empty()
+                  : evict(pods, true).or(() -> exceededBudget(pods)))
               .map(Wait::<Boolean>pending)
               .orElseGet(() -> Wait.done(pods.stream().anyMatch(Pods::isReady)));
         })
         .orThrow(this::refusal);
+  }
+
+  /** Each eviction may be allowed alone, but no evicted pod returns before all have stopped. */
+  private Optional<String> exceededBudget(List<JsonNode> pods) {
+    if (pods.size() < 2) {
+      return Optional.empty();
+    }
+    return context.lists().items(ApiRequest.get("/apis/policy/v1/poddisruptionbudgets")).stream()
+        .filter(budget ->
+            budget.at("/status/disruptionsAllowed").asInt(0)
+                < pods.stream()
+                    .filter(pod ->
+                        Pods.isReady(pod)
+                            && pod.at("/metadata/namespace")
+                                .equals(budget.at("/metadata/namespace"))
+                            && Selectors.selects(budget.at("/spec/selector"), pod))
+                    .count())
+        .findFirst()
+        .map(budget ->
+            "the PodDisruptionBudget "
+                + Pods.name(budget)
+                + " does not let all these pods stop together");
   }
 
   private Failure refusal(String why) {

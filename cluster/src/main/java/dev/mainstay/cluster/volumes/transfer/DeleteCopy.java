@@ -1,9 +1,14 @@
 package dev.mainstay.cluster.volumes.transfer;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.ClusterVolumes;
+import dev.mainstay.cluster.volumes.Disk;
 import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.cluster.volumes.Volume;
 import dev.mainstay.cluster.volumes.VolumeAction;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
@@ -12,6 +17,7 @@ import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
 import java.util.List;
@@ -45,18 +51,54 @@ public record DeleteCopy(Transfer transfer) implements VolumeAction {
     Optional<NodeSpec> node = context.node(transfer.source());
     if (node.isPresent()) {
       refuseIfInUse(context);
+      if (transfer.stage() != Transfer.Stage.LEFTOVER) {
+        requireOtherCopy(context);
+      }
       context.save(transfer.at(Transfer.Stage.LEFTOVER));
       progress.at("deleting the old copy");
-      context
-          .remote()
-          .run(
-              node.get(),
-              "deleting the unused copy of a volume",
-              "volumes/delete",
-              transfer.oldDirectories(),
-              Duration.ofHours(12));
+      try {
+        context
+            .remote()
+            .run(
+                node.get(),
+                "deleting the unused copy of a volume",
+                "volumes/delete",
+                transfer.oldDirectories(),
+                Duration.ofHours(12));
+      } catch (Failure.Unreachable unreachable) {
+        if (transfer.kind() == Transfer.Kind.MOVE) {
+          throw unreachable;
+        }
+        progress.warn(
+            node.get().name()
+                + " does not respond, so the unused copy is still on its disk; it no longer keeps"
+                + " the node from being removed");
+        return;
+      }
     }
     context.forget(transfer);
+  }
+
+  private void requireOtherCopy(VolumeContext context) throws InterruptedException {
+    ClusterVolumes volumes = context.volumes();
+    for (Volume volume :
+        claims().stream().flatMap(claim -> volumes.find(claim).stream()).toList()) {
+      Optional<NodeSpec> node = context.node(volume.node());
+      if (node.isEmpty()
+          || Disk.query(context.remote(), node.get(), List.of(volume.local().path()))
+              .identities()
+              .contains("")) {
+        throw new Failure.Refused(
+            VolumeError.VOLUME_COPY_KEPT,
+            volume.claim().toString(),
+            "the other copy was not deleted, because the directory that the claim uses is missing"
+                + " on "
+                + context.shortName(volume.node()),
+            Message.of(
+                "Mount the disk of that node, or return to the other copy with %s.",
+                mainstay("volumes undo " + volume.claim())));
+      }
+    }
   }
 
   /** A person or a restore of etcd may have brought the old volume back. */

@@ -45,6 +45,19 @@ public record Rebind(VolumeContext context) {
     return false;
   }
 
+  /**
+   * Fails if admission control would reject the new volumes. A conflict is found only after that.
+   */
+  void requireAdmission(Transfer transfer) throws InterruptedException {
+    context.change(
+        transfer.items().stream()
+            .map(item ->
+                ApiRequest.send("POST", ApiKind.PERSISTENT_VOLUME.path(""), transfer.next(item))
+                    .with("dryRun", "All"))
+            .toList(),
+        409);
+  }
+
   /** Deletes the old volumes, but not their data. */
   public void hold(Transfer transfer) throws InterruptedException {
     List<LocalVolume> old = oldVolumes(transfer);
@@ -157,7 +170,10 @@ public record Rebind(VolumeContext context) {
                     mainstay("status"))));
   }
 
-  /** A new volume does not make the controller look at a lost claim before its resync, which takes up to 15 seconds. A change of the claim's status does. */
+  /**
+   * A new volume does not make the controller look at a lost claim before its resync, which takes
+   * up to 15 seconds. A change of the claim's status does.
+   */
   private void wakeController(LocalVolume volume, JsonNode claim) throws InterruptedException {
     ObjectNode patch = JsonMapper.shared().createObjectNode();
     patch.putObject("metadata").set("resourceVersion", claim.at("/metadata/resourceVersion"));

@@ -2,9 +2,10 @@ package dev.mainstay.cluster.volumes.transfer;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.nodes.drain.DrainNode;
 import dev.mainstay.cluster.volumes.ClaimName;
-import dev.mainstay.cluster.volumes.Disk;
 import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
@@ -15,6 +16,8 @@ import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs a transfer, or resumes it after a crash at any point.
@@ -35,26 +38,32 @@ import java.util.List;
  */
 public record RunTransfer(VolumeContext context, Duration timeout) {
   public void run(Transfer begun, Fill fill, Progress progress) throws InterruptedException {
+    run(begun, fill, () -> {}, progress);
+  }
+
+  /** The same with {@code beforeStop}, which runs after the first copy. */
+  public void run(Transfer begun, Fill fill, DrainNode.Work beforeStop, Progress progress)
+      throws InterruptedException {
     Rebind rebind = new Rebind(context);
     Transfer transfer = begun;
     try (fill) {
-      if (!rebind.hasSwitched(transfer)) {
-        transfer = fill(transfer, fill, progress);
-      }
-      if (transfer.stage() == Transfer.Stage.SWITCHING) {
-        progress.at("binding the claims on " + context.shortName(transfer.target()));
-        rebind.bindNew(transfer);
-        transfer = context.save(transfer.at(Transfer.Stage.BOUND));
+      if (!rebind.hasSwitched(begun)) {
+        transfer = switchOver(prepare(begun, fill, beforeStop, progress), fill, progress);
+      } else if (begun.stage() == Transfer.Stage.SWITCHING) {
+        rebind.bindNew(begun);
       }
     }
-    finish(transfer, progress);
+    finish(context.save(transfer.at(Transfer.Stage.BOUND)), progress);
   }
 
-  private Transfer fill(Transfer begun, Fill fill, Progress progress) throws InterruptedException {
+  private Transfer prepare(Transfer begun, Fill fill, DrainNode.Work beforeStop, Progress progress)
+      throws InterruptedException {
     boolean hasSource = !begun.kind().followsLoss();
     Transfer copying = hasSource ? rollBack(begun) : context.save(begun);
     requireClaims(copying);
+    new Rebind(context).requireAdmission(copying);
     fill.prepare(progress);
+    beforeStop.run();
     ClaimPods pods = new ClaimPods(context, copying);
     if (hasSource) {
       pods.requireRestartable();
@@ -69,20 +78,26 @@ public record RunTransfer(VolumeContext context, Duration timeout) {
           "the run was stopped before any pod was stopped",
           "Run the same command again to resume.");
     }
-    Transfer switching =
-        context.save(
-            copying.awaitingPod(wasReady || copying.awaitsPod()).at(Transfer.Stage.SWITCHING));
+    return copying.awaitingPod(wasReady || copying.awaitsPod());
+  }
+
+  private Transfer switchOver(Transfer prepared, Fill fill, Progress progress)
+      throws InterruptedException {
+    Rebind rebind = new Rebind(context);
+    Transfer switching = context.save(prepared.at(Transfer.Stage.SWITCHING));
     try {
       progress.at("releasing the claims");
-      new Rebind(context).hold(switching);
+      rebind.hold(switching);
       progress.at("stopping the pods");
-      pods.stop(timeout, fill::isSourceUnused);
+      new ClaimPods(context, switching).stop(timeout, fill::isSourceUnused);
       progress.at("finishing the copy");
       fill.finish();
+      progress.at("binding the claims on " + context.shortName(switching.target()));
+      rebind.bindNew(switching);
       return switching;
     } catch (Failure failed) {
       try {
-        if (hasSource) {
+        if (!switching.kind().followsLoss() && !rebind.hasSwitched(switching)) {
           rollBack(switching);
         }
       } catch (Failure alsoFailed) {
@@ -92,12 +107,23 @@ public record RunTransfer(VolumeContext context, Duration timeout) {
     }
   }
 
-  /** Makes sure that the claims have their old volumes. The transfer must not have switched. */
+  /** Lets the pods run with their old volumes again. The transfer must not have switched. */
   Transfer rollBack(Transfer transfer) throws InterruptedException {
     if (transfer.stage() == Transfer.Stage.SWITCHING) {
       new Rebind(context).giveBack(transfer);
+      if (transfer.kind() == Transfer.Kind.MOVE) {
+        uncordon(transfer.source());
+      }
     }
     return context.save(transfer.at(Transfer.Stage.COPYING));
+  }
+
+  /** An apply cordons the source before it stops the pods. */
+  private void uncordon(String name) throws InterruptedException {
+    Optional<JsonNode> node = context.find(ApiKind.NODE.path("", name));
+    if (node.filter(DrainNode::isMarked).isPresent()) {
+      context.change(List.of(DrainNode.undrain(node.get())));
+    }
   }
 
   private void requireClaims(Transfer transfer) throws InterruptedException {
@@ -119,9 +145,6 @@ public record RunTransfer(VolumeContext context, Duration timeout) {
 
   /** A copy can take hours. */
   private void requirePlace(Transfer transfer) throws InterruptedException {
-    if (transfer.source().equals(transfer.target())) {
-      return;
-    }
     Scheduling.query(context.lists(), context.volumes())
         .objection(transfer.claims(), transfer.target())
         .ifPresent(why -> {
@@ -153,18 +176,8 @@ public record RunTransfer(VolumeContext context, Duration timeout) {
       progress.warn("no pod of " + claim + " has become ready yet");
     }
     if (isMove) {
-      if (!isProven
-          && Disk.query(
-                  context.remote(), context.require(transfer.target()), transfer.newDirectories())
-              .identities()
-              .contains("")) {
-        throw new Failure.Failed(
-            VolumeError.VOLUME_TRANSFER_FAILED,
-            ClaimName.join(transfer.claims()),
-            "the new directory is missing, so the old copy was kept",
-            "Mount the disk of the target, then run the same command again.");
-      }
-      new DeleteCopy(transfer).run(context, progress);
+      new DeleteCopy(isProven ? transfer.at(Transfer.Stage.LEFTOVER) : transfer)
+          .run(context, progress);
     } else if (transfer.kind().followsLoss()
         || transfer.oldDirectories().isEmpty()
         || context.node(transfer.source()).isEmpty()) {

@@ -10,7 +10,7 @@ rm -f /etc/systemd/system/kubelet.service.d/20-mainstay-start.conf /etc/mainstay
 # It would block the nodes that the owner adds.
 remove_firewall
 remove_failover
-remove_volume_backups
+remove_volume_tools
 # A controller that still runs creates these again, so the last master's deletion counts.
 if [ "$1" = master ]; then
   kubectl_here --request-timeout 20s -n kube-node-lease delete --ignore-not-found {cluster,}role{,binding}/mainstay:node-controller > /dev/null

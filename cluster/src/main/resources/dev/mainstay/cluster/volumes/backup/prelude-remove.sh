@@ -1,4 +1,4 @@
-# Removes volume backups from this host.
+# Removes the backup service and the tools for volumes from this host.
 # Needs: hosts/delivery/archives units
 
 # Deletes what the stopped service leaves behind.
@@ -9,8 +9,9 @@ forget_volume_backups() {
 }
 
 # After remove_failover, this also deletes the Java runtime and the program that both features share.
-remove_volume_backups() {
+remove_volume_tools() {
   stop_units mainstay-volume-backup.{timer,service} mainstay-volume-move.service
   rm -f /etc/systemd/system/{,*.wants/}mainstay-volume-backup.{timer,service} /etc/mainstay/volume-backup.{sh,env,pem}
   forget_volume_backups
+  remove_archives rsync
 }

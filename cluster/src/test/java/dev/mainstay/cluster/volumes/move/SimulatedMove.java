@@ -197,7 +197,8 @@ final class SimulatedMove {
     return switch (path[0] + (path.length > 1 ? "/" : "")) {
       case "GET persistentvolumes" -> list(volume.stream());
       case "GET persistentvolumes/" -> volume;
-      case "POST persistentvolumes" -> create(body);
+      case "POST persistentvolumes" ->
+          request.path().contains("dryRun") ? Optional.of(body) : create(body);
       case "PATCH persistentvolumes/" -> patch(body);
       case "DELETE persistentvolumes/" ->
           volume.map(found -> {

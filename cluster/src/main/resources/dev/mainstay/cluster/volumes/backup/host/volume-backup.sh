@@ -34,19 +34,22 @@ print_credentials() {
   cat /etc/kubernetes/pki/ca.crt
 }
 
-# The timer resumes the containers even if the agent is killed.
+# A timer resumes each container even if the agent is killed, or this script is deleted.
 pause_containers() {
   local id
-  systemctl stop mainstay-volume-resume.timer 2> /dev/null || true
-  systemd-run --quiet --collect --unit mainstay-volume-resume --on-active 90s --timer-property AccuracySec=1s \
-    /bin/bash /etc/mainstay/volume-backup.sh resume "$@"
+  for id; do
+    systemctl stop "mainstay-resume-$id.timer" 2> /dev/null || true
+    systemd-run --quiet --collect --unit "mainstay-resume-$id" --on-active 90s --timer-property AccuracySec=1s \
+      "$(command -v ctr)" -n k8s.io tasks resume "$id"
+  done
   for id; do ctr -n k8s.io tasks pause "$id"; done
 }
 
 resume_containers() {
-  local id failed=
-  for id; do ctr -n k8s.io tasks resume "$id" || failed=yes; done
-  [ -n "$failed" ] || systemctl stop mainstay-volume-resume.timer 2> /dev/null || true
+  local id
+  for id; do
+    if ctr -n k8s.io tasks resume "$id"; then systemctl stop "mainstay-resume-$id.timer" || true; fi
+  done
 }
 
 case ${1:-} in
