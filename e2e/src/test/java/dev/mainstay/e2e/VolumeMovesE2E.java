@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Role;
+import dev.mainstay.playground.HostOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -221,21 +224,77 @@ final class VolumeMovesE2E {
         CLUSTER.playground.stop(stopped);
         signal(move, "CONT");
         boolean endedAlone = move.process().waitFor(Duration.ofSeconds(3));
+        Instant booted = Instant.now();
         CLUSTER.playground.start(stopped);
         System.out.printf(
             "e2e: stopped %s while %s: exit %d, alone %s%n",
             stopsSource ? "the source" : "the target", step, move.await().exit(), endedAlone);
-        // The node needs a moment to accept logins and to become Ready.
-        await()
-            .atMost(Duration.ofMinutes(3))
-            .until(() -> CLUSTER.mainstay(move(target)).exit() == 0);
-        isCompleteOn(target);
+        awaitReadySince(stopped, booted);
+        resume(target);
       }
     }
   }
 
+  /** A Node stays Ready for a while after its machine has stopped. */
+  private static void awaitReadySince(NodeName node, Instant boot) {
+    String query =
+        "get node %s.moving.internal -o jsonpath='{range .status.conditions[?(@.type==\"Ready\")]}{.status} {.lastHeartbeatTime}{end}'"
+            .formatted(node);
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(
+            () -> CLUSTER.kubectl(query).split(" ", 2),
+            words -> words[0].equals("True") && Instant.parse(words[1]).isAfter(boot));
+  }
+
   @Test
   @Order(7)
+  void theReplacementOfAListedNodeDiscardsAReplicaOnlyAfterItIsFenced() throws IOException {
+    String dead = other(APP.node());
+    CLUSTER.kubectl(
+        """
+        apply -f - <<'EOF'
+        {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: pair}, spec: {replicas: 2, selector: {matchLabels: {app: pair}},
+          template: {metadata: {labels: {app: pair}}, spec: {terminationGracePeriodSeconds: 0,
+            affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: pair}}}]}},
+            containers: [{name: app, image: '%s', command: [sleep, '3600'], volumeMounts: [{name: data, mountPath: /data}]}]}},
+          volumeClaimTemplates: [{metadata: {name: data, annotations: {mainstay.dev/on-node-loss: discard}},
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]}}
+        EOF
+        """
+            .formatted(FilesApp.image(CLUSTER)));
+    CLUSTER.kubectl("rollout status statefulset/pair --timeout 90s");
+    String claims = "get pvc -l app=pair -o jsonpath='{.items[*].metadata.uid}'";
+    List<String> before = List.of(CLUSTER.kubectl(claims).split(" ", -1));
+    NodeName name = new NodeName(dead);
+    CLUSTER.playground.remove(name);
+    CLUSTER.playground.add(Role.WORKER, name, HostOptions.DEFAULT);
+    Path file = CLUSTER.playground.clusterFile();
+    Files.writeString(
+        file, Files.readString(file).replaceFirst(dead + ": .*", CLUSTER.playground.line(name)));
+    String node = dead + ".moving.internal";
+    CLUSTER.kubectl("wait --for condition=Ready=Unknown --timeout 90s node/" + node);
+    String[] replace = {"apply", "--yes", "--replace", dead, "--accept-new-host-keys"};
+
+    assertThat(refusal(replace)).contains("nothing confirms that the machine is off");
+    assertThat(CLUSTER.kubectl(claims)).contains(before);
+    CLUSTER.kubectl(
+        "taint node " + node + " node.kubernetes.io/out-of-service=nodeshutdown:NoExecute");
+    CLUSTER.succeeds(replace);
+
+    CLUSTER.kubectl("rollout status statefulset/pair --timeout 90s");
+    assertThat(CLUSTER.kubectl(claims).split(" ", -1))
+        .hasSize(2)
+        .filteredOn(before::contains)
+        .hasSize(1);
+    CLUSTER.kubectl("delete statefulset/pair pvc/data-pair-0 pvc/data-pair-1");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> !CLUSTER.kubectl("get pv").contains("data-pair"));
+  }
+
+  @Test
+  @Order(8)
   void removingAListedNodeOffersToMoveItsVolumes() throws IOException {
     String source = APP.node();
     Path file = CLUSTER.playground.clusterFile();
