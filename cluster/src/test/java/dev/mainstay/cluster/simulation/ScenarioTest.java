@@ -72,6 +72,17 @@ final class ScenarioTest {
   }
 
   @Test
+  void aNodeWithoutPodsToFreeIsFencedOnlyForItsVolumes() {
+    cut(true, "w1");
+    pass(40);
+    String renewal = report("w1").absence().renewal();
+
+    assertThat(master("m2").fenceOnce("w1", renewal, false)).isEqualTo(Fencing.NOTHING_TO_FREE);
+    assertThat(master("m2").fenceOnce("w1", renewal, true)).isEqualTo(Fencing.DONE);
+    assertThat(world.fenced).containsExactly("w1");
+  }
+
+  @Test
   void aPartitionCostsOnlyThePodsThatAreSafeToRunTwice() {
     Machine w1 = world.machine("w1");
     cut(true, "w1");

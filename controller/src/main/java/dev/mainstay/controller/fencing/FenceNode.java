@@ -70,12 +70,9 @@ public final class FenceNode {
   /**
    * Fences a node that autopilot replaces. Its evidence is the long absence, so this needs no
    * verdict. All other conditions apply.
+   *
+   * @param hasVolumes whether fencing lets Mainstay discard or restore local volumes
    */
-  public Fencing beforeReplacement(String name, String renewal, long deadline) {
-    return beforeReplacement(name, renewal, deadline, false);
-  }
-
-  /** With {@code hasVolumes}, fencing lets Mainstay discard or restore the node's local volumes. */
   public Fencing beforeReplacement(String name, String renewal, long deadline, boolean hasVolumes) {
     Sight sight = new Detector(host, settings, Set.of()).observe();
     Peer node = sight.peers().get(name);

@@ -150,6 +150,7 @@ record SimulatedApi(World world) {
     return new FakeApi()
         .list("/apis/(apps|policy|apiextensions.k8s.io)/v1/\\w+")
         .list("/api/v1/namespaces/app/persistentvolumeclaims")
+        .list("/api/v1/namespaces/kube-system/configmaps")
         .list("/api/v1/namespaces/kube-system/pods", "{\"spec\": {\"nodeName\": \"any\"}}")
         .answer(
             "GET /api/v1/(nodes|persistentvolumes|pods|namespaces/app/pods)",

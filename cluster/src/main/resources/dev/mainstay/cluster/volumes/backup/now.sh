@@ -1,3 +1,3 @@
 # Backs up the claims $@, and prints the states of all volumes on this node.
 # Needs: volumes/backup/agent
-agent now "$@"
+backup_agent now "$@"
