@@ -32,6 +32,7 @@ final class Machine {
   boolean isCloned;
   boolean hasAnnouncedShutdown;
   boolean hasLocalData;
+  boolean hasVolumes;
   boolean isCordonedByPerson;
   boolean isDrained;
   final Set<String> brokenLinks = new HashSet<>();

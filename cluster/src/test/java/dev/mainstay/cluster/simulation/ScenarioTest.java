@@ -77,8 +77,9 @@ final class ScenarioTest {
     pass(40);
     String renewal = report("w1").absence().renewal();
 
-    assertThat(master("m2").fenceOnce("w1", renewal, false)).isEqualTo(Fencing.NOTHING_TO_FREE);
-    assertThat(master("m2").fenceOnce("w1", renewal, true)).isEqualTo(Fencing.DONE);
+    assertThat(master("m2").fenceOnce("w1", renewal)).isEqualTo(Fencing.NOTHING_TO_FREE);
+    world.machine("w1").hasVolumes = true;
+    assertThat(master("m2").fenceOnce("w1", renewal)).isEqualTo(Fencing.DONE);
     assertThat(world.fenced).containsExactly("w1");
   }
 

@@ -270,7 +270,7 @@ final class SimulatedAutopilot {
           world.masters().stream()
               .filter(master -> world.servesApi(master.machine) && master.report().isPresent())
               .findFirst()
-              .ifPresent(master -> master.fenceOnce(node.name().value(), renewal, false));
+              .ifPresent(master -> master.fenceOnce(node.name().value(), renewal));
         } catch (ApiException | IllegalStateException | SimulatedMaster.Killed failed) {
           world.count("replacements after an error in fencing");
         }

@@ -89,10 +89,10 @@ final class SimulatedMaster implements Host {
   }
 
   /** Runs the controller's one-time fencing for autopilot. */
-  Fencing fenceOnce(String node, String renewal, boolean hasVolumes) {
+  Fencing fenceOnce(String node, String renewal) {
     Instance owner = process.orElseThrow();
     return new FenceNode(world.api.through(machine, owner::resume), this, settings())
-        .beforeReplacement(node, renewal, uptime() + 180_000, hasVolumes);
+        .beforeReplacement(node, renewal, uptime() + 180_000, world.machine(node).hasVolumes);
   }
 
   private Optional<Machine> at(String address) {

@@ -165,7 +165,9 @@ final class World {
   /** The user's fence script. */
   int fence(Machine target, SimulatedMaster by) {
     note(by.machine.name + " runs the fence script for " + target.name);
-    assertThat(api.hasPod(target, SimulatedPods.Kind.STATEFUL)).as("fencing frees a pod").isTrue();
+    assertThat(target.hasVolumes || api.hasPod(target, SimulatedPods.Kind.STATEFUL))
+        .as("fencing frees a pod")
+        .isTrue();
     assertThat(by.hears(target.address)).as("the fenced node is reachable").isFalse();
     assertThat(target.absentFor(time.now(), 5000))
         .as("time without a renewal")
