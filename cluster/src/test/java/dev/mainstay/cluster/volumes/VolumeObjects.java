@@ -11,6 +11,7 @@ public final class VolumeObjects {
 
   private VolumeObjects() {}
 
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
   public static ObjectNode yaml(String text, Object... values) {
     return JsonMapper.shared()
         .valueToTree(

@@ -68,7 +68,7 @@ record Containers(List<Container> all, List<String> script) {
                   status.path("name").asString(""),
                   status.path("containerID").asString("").replaceFirst(".*://", "")))
           .filter(container -> mounting.contains(container.name()))
-          .sorted(Comparator.comparing(container -> mounting.indexOf(container.name())))
+          .sorted(Comparator.comparingInt(container -> mounting.indexOf(container.name())))
           .forEach(found::add);
     }
     return found;

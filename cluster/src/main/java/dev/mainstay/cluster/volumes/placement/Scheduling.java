@@ -214,7 +214,7 @@ public record Scheduling(
   private boolean matches(JsonNode term, JsonNode owner, JsonNode subject) {
     JsonNode namespace = subject.at("/metadata/namespace");
     boolean isInScope =
-        term.path("namespaces").isEmpty() && !term.has("namespaceSelector")
+        (term.path("namespaces").isEmpty() && !term.has("namespaceSelector"))
             ? namespace.equals(owner.at("/metadata/namespace"))
             : term.path("namespaces").valueStream().anyMatch(namespace::equals)
                 || namespaces.stream()

@@ -140,7 +140,8 @@ final class MoveFaultsTest {
       Random random = new Random(command);
       interruptedMove(cluster, fault, command);
       boolean wasUnfinished = !cluster.records.isEmpty();
-      interruptedMove(cluster, SimulatedMove.Fault.values()[command % 4], random.nextInt(40));
+      List<SimulatedMove.Fault> faults = List.of(SimulatedMove.Fault.values());
+      interruptedMove(cluster, faults.get(command % faults.size()), random.nextInt(40));
       cluster.begin(fault, -1);
       move(cluster);
       hasOneCompleteCopyOn(cluster, SimulatedMove.TARGET);

@@ -5,6 +5,7 @@ import static dev.mainstay.cluster.volumes.VolumeObjects.node;
 import static dev.mainstay.cluster.volumes.VolumeObjects.pod;
 import static dev.mainstay.cluster.volumes.VolumeObjects.volume;
 import static dev.mainstay.cluster.volumes.VolumeObjects.yaml;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.api.ApiRequest;
@@ -172,7 +173,7 @@ final class SimulatedMove {
     }
     if (!mounted.isEmpty() && !mounted.startsWith(stopped + ":")) {
       assertThat(directories.get(mounted)).as("the data that the pod sees").hasSize(writes);
-      directories.get(mounted).add(writes++);
+      requireNonNull(directories.get(mounted)).add(writes++);
     }
   }
 
