@@ -13,4 +13,8 @@ identify() { [ ! -d "$1" ] || stat -L -c %i-%W "$1"; }
 # Prints a mount of the directory $1 or of a part of it. Its name contains that of its PersistentVolume, so it is unique.
 find_mount() { grep -hsF -m 1 -e "/${1##*/} " -e "/${1##*/}/" /proc/[0-9]*/mountinfo | head -n 1; }
 
-delete_tree() { rm -rf --one-file-system "${1:?}"; }
+# The deletion of a file can wait for the disk, so many run at once. The last command deletes the rest, and reports any failure.
+delete_tree() {
+  find "${1:?}" -xdev -type f -print0 2> /dev/null | xargs -0 -r -P 32 -n 500 rm -f 2> /dev/null || true
+  rm -rf --one-file-system "$1"
+}
