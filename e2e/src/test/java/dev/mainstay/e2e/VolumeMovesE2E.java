@@ -306,6 +306,8 @@ final class VolumeMovesE2E {
     assertThat(CLUSTER.mainstay("plan", "--move-volumes").toString())
         .contains("move " + APP.claim(), "has 3 MB", "pause")
         .doesNotContain("local-volumes-on-node");
+    assertThat(CLUSTER.mainstay("apply", "--yes", "--move-volumes").toString())
+        .contains("apply --remove " + source + " --move-volumes --yes");
     CLUSTER.succeeds("apply", "--yes", "--remove", source, "--move-volumes");
 
     isCompleteOn(other(source));

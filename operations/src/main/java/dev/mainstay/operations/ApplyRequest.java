@@ -119,11 +119,7 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
                 ? " --update-os"
                 : NodeOptions.text("--update-os", options.osUpdated()))
             + NodeOptions.text("--remove", removable)
-            + switch (options.volumes()) {
-              case DEFAULT -> "";
-              case MOVE -> " --move-volumes";
-              case ABANDON -> " --abandon-volumes";
-            }
+            + options.volumes().option()
             + only.stream().map(phase -> " --only " + phase).collect(Collectors.joining())
             + (timeout.equals(PlanChanges.Wishes.NONE.drainTimeout())
                 ? ""

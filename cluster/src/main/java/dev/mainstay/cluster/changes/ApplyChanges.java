@@ -275,7 +275,9 @@ public final class ApplyChanges {
               mainstay(
                   removed.stream()
                       .map(name -> "--remove " + name)
-                      .collect(Collectors.joining(" ", "apply ", " --yes")))));
+                      .collect(
+                          Collectors.joining(
+                              " ", "apply ", request.wishes().volumes().option() + " --yes")))));
     }
   }
 
@@ -304,7 +306,9 @@ public final class ApplyChanges {
               mainstay(
                   names.stream()
                       .map(name -> "--replace " + name)
-                      .collect(Collectors.joining(" ", "apply ", " --yes")))));
+                      .collect(
+                          Collectors.joining(
+                              " ", "apply ", request.wishes().volumes().option() + " --yes")))));
     }
   }
 

@@ -24,7 +24,7 @@ public record ClaimName(String namespace, String name) {
     if (!isValid(text)) {
       throw new Failure.Usage(
           GeneralError.USAGE,
-          "\"" + text + "\" is not the name of a claim",
+          "\"" + text + "\" is not the namespace and name of a claim",
           Message.of("Write NAMESPACE/CLAIM, as %s shows it.", mainstay("volumes list")));
     }
     String[] parts = text.split("/", 2);

@@ -61,7 +61,8 @@ public final class VolumeContext {
       throw new Failure.Usage(
           VolumeError.VOLUME_NOT_FOUND,
           "the cluster file does not have the add-on local-storage",
-          "Mainstay moves and backs up only the volumes of that add-on.");
+          "Mainstay moves and backs up only the volumes of that add-on. To install it, add"
+              + " `local-storage: {}` under `addons`.");
     }
     return new VolumeContext(spec, remote, spec.masters(), List.of(), clock);
   }

@@ -7,5 +7,14 @@ public enum VolumeHandling {
   /** They also move from listed nodes. */
   MOVE,
   /** They stay on the machine, or are deleted with it. */
-  ABANDON
+  ABANDON;
+
+  /** The option of {@code apply} that selects this, after a space; empty for the default. */
+  public String option() {
+    return switch (this) {
+      case DEFAULT -> "";
+      case MOVE -> " --move-volumes";
+      case ABANDON -> " --abandon-volumes";
+    };
+  }
 }

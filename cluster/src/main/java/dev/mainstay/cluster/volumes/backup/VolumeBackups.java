@@ -50,7 +50,7 @@ public record VolumeBackups(VolumeContext context) {
       throw new Failure.Usage(
           VolumeError.VOLUME_BACKUP_SETTINGS_INVALID,
           "the cluster file has no key `volumes.backup`",
-          Message.of("Add the key, and run %s.", mainstay("apply")));
+          Message.of("Add the key with a bucket and a password, and run %s.", mainstay("apply")));
     }
   }
 

@@ -97,7 +97,7 @@ public final class ChooseTarget {
             + (reasons.isEmpty()
                 ? " the cluster has no other node"
                 : reasons.stream().limit(MOST_REASONS).collect(Collectors.joining())),
-        "No pod was stopped. Fix the cause or add a node, then run the same command again.");
+        "No pod was stopped. Fix the cause, or provide another target, and try again.");
   }
 
   private Optional<String> lackOfSpace(Need need, String node) throws InterruptedException {
