@@ -79,7 +79,7 @@ nav:
           - docs/tasks/fencing.md
           - docs/tasks/autopilot.md
           - docs/tasks/drills.md
-      - Use the server:
+      - Use the console:
           - docs/tasks/server.md
           - docs/tasks/server-changes.md
           - docs/tasks/server-monitoring.md

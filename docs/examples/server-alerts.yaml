@@ -1,4 +1,4 @@
-# Prometheus alerting rules for the metrics of the server. See docs/tasks/server-monitoring.md.
+# Prometheus alerting rules for the metrics of the console. See docs/tasks/server-monitoring.md.
 groups:
   - name: mainstay-server
     rules:
