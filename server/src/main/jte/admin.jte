@@ -32,7 +32,7 @@
     </section>
     <section class="card">
       <h2>Roles in all clusters</h2>
-      <p class="muted">An admin of all clusters also administers the server.</p>
+      <p class="muted">An admin of all clusters also administers the console.</p>
       @template.parts.grants(frame = frame, path = "/grants", grants = view.grants())
       <h2>Reset a password</h2>
       <p class="muted">This also revokes the sessions and tokens of the user.</p>

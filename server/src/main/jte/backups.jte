@@ -21,7 +21,7 @@
       <p class="empty">No backups are known.</p>
     @else
       @template.parts.backupTable(backups = backups, showsNames = true, downloads = frame.isAdmin() ? frame.base() + "/backups" : "")
-      <p class="muted small">Admins can download the backups that are stored on the server. A backup contains every Secret of the cluster.</p>
+      <p class="muted small">Admins can download the backups that are stored on the console. A backup contains every Secret of the cluster.</p>
     @endif
   </section>
   @if(frame.isAdmin())

@@ -13,6 +13,6 @@
   @endif
   <section class="card">
     <h2>Drills</h2>
-    @template.parts.history(frame = frame, runs = view.runs(), none = "The server has not run a drill on this cluster yet.")
+    @template.parts.history(frame = frame, runs = view.runs(), none = "The console has not run a drill on this cluster yet.")
   </section>
 `)

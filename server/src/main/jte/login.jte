@@ -12,6 +12,6 @@
       <label>User name<input name="user" required autocomplete="username" autocapitalize="off"></label>
       <label>Password<input name="password" type="password" required autocomplete="current-password"></label>
     `)
-    <p class="muted small">No password yet? Run <code>mainstay serve login</code> on the server to get a one-time link.</p>
+    <p class="muted small">No password yet? Run <code>mainstay serve login</code> on the console's machine to get a one-time link.</p>
   </section>
 `)

@@ -28,7 +28,7 @@
   @if(frame.isAdmin() && number != view.current())
     <section class="card">
       <h2>Purge this revision</h2>
-      <p class="muted">The server permanently deletes its files, and the plans and logs of its runs.</p>
+      <p class="muted">The console permanently deletes its files, and the plans and logs of its runs.</p>
       @template.parts.form(frame = frame, action = frame.base() + "/revisions/" + number + "/delete", button = "Purge", look = "danger", body = @`<label>Enter the name of the cluster<input name="confirm" required autocomplete="off"></label>`)
     </section>
   @endif

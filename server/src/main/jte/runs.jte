@@ -6,7 +6,7 @@
 @template.layout(frame = frame, title = "Runs", body = @`
   <section class="card">
     <h2>Runs</h2>
-    @template.parts.history(frame = frame, runs = view.runs(), none = "The server has not run anything on this cluster yet.")
+    @template.parts.history(frame = frame, runs = view.runs(), none = "The console has not run anything on this cluster yet.")
   </section>
   @if(frame.isPlanner())
     <section class="card">

@@ -10,7 +10,7 @@
 @template.layout(frame = frame, title = "Schedules", body = @`
   <section class="card">
     <h2>Schedules</h2>
-    <p class="muted">In addition to these, the server checks the status every four minutes and drift every hour.</p>
+    <p class="muted">In addition to these, the console checks the status every four minutes and drift every hour.</p>
     @if(view.schedules().isEmpty())
       <p class="empty">This cluster has no schedules.</p>
     @else

@@ -50,8 +50,8 @@
   </section>
   <div class="columns">
     <section class="card">
-      <h2>Remove from the server</h2>
-      <p class="muted">The server forgets the files, secrets and runs of this cluster. The cluster keeps running.</p>
+      <h2>Remove from the console</h2>
+      <p class="muted">The console forgets the files, secrets and runs of this cluster. The cluster keeps running.</p>
       @template.parts.form(frame = frame, action = frame.base() + "/delete", button = "Remove", look = "danger", body = @`<label>Enter the name of the cluster<input name="confirm" required autocomplete="off"></label>`)
     </section>
     <section class="card">

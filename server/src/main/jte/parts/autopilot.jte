@@ -38,7 +38,7 @@
         <label>Allowed search ranges<input name="ranges" value="${String.join(", ", view.allowedRanges())}" autocomplete="off"></label>
       `)
     @else
-      <p class="muted">Search ranges that an admin of the server has allowed: ${view.allowedRanges().isEmpty() ? "none" : String.join(", ", view.allowedRanges())}.</p>
+      <p class="muted">Search ranges that an admin of the console has allowed: ${view.allowedRanges().isEmpty() ? "none" : String.join(", ", view.allowedRanges())}.</p>
     @endif
   </section>
 @endif

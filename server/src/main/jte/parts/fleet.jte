@@ -9,7 +9,7 @@
 <p class="counts">@for(var count : view.counts().entrySet())<span class="badge ${Show.tone(count.getKey())}">${count.getValue()} ${Words.of(count.getKey())}</span> @endfor</p>
 <section class="card">
   @if(view.clusters().isEmpty())
-    <p class="empty">${!view.counts().isEmpty() ? "No cluster matches the filter." : frame.isServerAdmin() ? "The server has no clusters yet. Add one to get started." : "You have no role in any cluster yet. Ask an administrator for access."}</p>
+    <p class="empty">${!view.counts().isEmpty() ? "No cluster matches the filter." : frame.isServerAdmin() ? "The console has no clusters yet. Add one to get started." : "You have no role in any cluster yet. Ask an administrator for access."}</p>
   @else
     <table class="fleet">
       <thead><tr><th scope="col">Cluster</th><th scope="col">Health</th><th scope="col">Version</th><th scope="col">Certificates</th><th scope="col">Last backup</th><th scope="col">Drift</th><th scope="col">Last seen</th></tr></thead>

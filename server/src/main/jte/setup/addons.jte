@@ -21,6 +21,6 @@
       @endif
     @endfor
     <label>Unused addresses for the load balancer, in the network of the nodes<input name="addresses" placeholder="192.0.2.100-192.0.2.120" autocomplete="off"></label>
-    <p class="muted">The next step adds the cluster to the server. No host is changed until you approve the plan.</p>
+    <p class="muted">The next step adds the cluster to the console. No host is changed until you approve the plan.</p>
   `)
 `)

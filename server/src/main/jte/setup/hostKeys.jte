@@ -8,8 +8,8 @@
   !{HostsReport report = view.report().get();}
   !{var unconfirmed = view.unconfirmed();}
   <h2>Confirm the host keys</h2>
-  <p class="muted">Compare each fingerprint with the output of <code>cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -</code> on the host. The server logs in only to hosts whose key you have confirmed.</p>
-  @if(view.hosts().adopts())<p class="muted">The other nodes appear here after the server has logged in to a master.</p>@endif
+  <p class="muted">Compare each fingerprint with the output of <code>cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -</code> on the host. The console logs in only to hosts whose key you have confirmed.</p>
+  @if(view.hosts().adopts())<p class="muted">The other nodes appear here after the console has logged in to a master.</p>@endif
   <ul class="list">
     @for(var key : report.fingerprints().entrySet())
       <li>

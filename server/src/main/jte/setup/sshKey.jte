@@ -5,7 +5,7 @@
 @param Setup view
 @template.setup.step(frame = frame, hosts = view.hosts(), setup = view, step = SetupStep.SSH_KEY, body = @`
   <h2>Install the SSH key</h2>
-  <p>The server has generated a key for this cluster. Authorize it for <strong>${view.hosts().user()}</strong> on every master and worker. The private key never leaves the server.</p>
+  <p>The console has generated a key for this cluster. Authorize it for <strong>${view.hosts().user()}</strong> on every master and worker. The private key never leaves the console.</p>
   <pre class="copyable" id="public-key">${view.publicKey()}</pre>
   <button type="button" class="plain" data-copy="public-key" aria-live="polite">Copy the key</button>
   <p>For example, run this command as that user on each host:</p>

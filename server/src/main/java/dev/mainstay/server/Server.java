@@ -335,7 +335,7 @@ public final class Server implements AutoCloseable {
       try {
         resources.pop().close();
       } catch (Exception failed) {
-        settings.log().unexpected("Stopping the server", failed);
+        settings.log().unexpected("Stopping the console", failed);
       }
     }
   }

@@ -82,8 +82,8 @@ public record ServerStorage(
     if (databaseUrl.isEmpty() && !Files.exists(new DataDirectory(dataDirectory).sqliteFile())) {
       throw new Failure.Failed(
           StorageError.DATABASE_UNAVAILABLE,
-          dataDirectory + " contains no database of a server",
-          "Pass the server's directory with `--data`, and run the command as the server's user.");
+          dataDirectory + " contains no database of a console",
+          "Pass the console's directory with `--data`, and run the command as the console's user.");
     }
   }
 

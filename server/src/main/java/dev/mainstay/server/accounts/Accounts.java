@@ -40,7 +40,7 @@ public record Accounts(Users users, Grants grants, Credentials credentials) {
     if (users.find(user).isEmpty()) {
       throw new Failure.Usage(
           GeneralError.USAGE,
-          "the server has no user named " + user,
+          "the console has no user named " + user,
           "Leave out `--user` to sign in as " + FIRST_ADMIN + ".");
     }
     return "/login/link?secret=" + credentials.issueLink(user);

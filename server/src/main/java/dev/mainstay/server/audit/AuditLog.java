@@ -55,7 +55,7 @@ public record AuditLog(Database database, Clock clock) implements Gate.Refusals 
     routes.download(
         "/audit/download",
         Access.SERVER_ADMIN,
-        "Download the audit log of the server as JSON lines, oldest first.",
+        "Download the audit log of the console as JSON lines, oldest first.",
         this::download);
     routes.download(
         "/clusters/{cluster}/audit/download",
@@ -64,7 +64,7 @@ public record AuditLog(Database database, Clock clock) implements Gate.Refusals 
         this::download);
     String skip = "How many of the newest entries to skip.";
     routes
-        .api("GET", "/audit", Access.SERVER_ADMIN, "List the audit log of the server.")
+        .api("GET", "/audit", Access.SERVER_ADMIN, "List the audit log of the console.")
         .optional("skip", NUMBER, skip)
         .returns(Entries.class, this::list);
     routes

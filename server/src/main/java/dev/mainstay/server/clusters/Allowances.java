@@ -81,8 +81,8 @@ public final class Allowances {
                     Problem.error(
                         RevisionError.PROVIDER_NOT_ALLOWED,
                         FileSet.CLUSTER_FILE,
-                        "provider: the server may not use " + target,
-                        "Ask the owner of the server to pass it to `--allow-provider`. A program"
+                        "provider: the console may not use " + target,
+                        "Ask the owner of the console to pass it to `--allow-provider`. A program"
                             + " needs an absolute path.")));
   }
 
@@ -94,8 +94,8 @@ public final class Allowances {
             Problem.error(
                 RevisionError.MIRROR_NOT_ALLOWED,
                 FileSet.CLUSTER_FILE,
-                "upstream.mirrors: the server does not download from this mirror",
-                "Ask the owner of the server to start it with `--allow-mirror " + mirror + "`."))
+                "upstream.mirrors: the console does not download from this mirror",
+                "Ask the owner of the console to start it with `--allow-mirror " + mirror + "`."))
         .toList();
   }
 
@@ -117,8 +117,8 @@ public final class Allowances {
           throw new Failure.Unreachable(
               RevisionError.NODE_IS_THE_SERVER,
               node.label(),
-              "this is the machine that the server runs on",
-              "To let the operators of every cluster manage this machine, start the server with"
+              "this is the machine that the console runs on",
+              "To let the operators of every cluster manage this machine, start the console with"
                   + " `--allow-own-machine`.",
               false);
         }

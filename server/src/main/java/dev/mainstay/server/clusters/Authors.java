@@ -44,7 +44,7 @@ public record Authors(Users users, Clusters clusters) {
     if (found.isEmpty() && clusters.get(cluster).needsSecondPerson()) {
       throw Rejected.invalid(
           "there is no user named " + name,
-          "Send the name that this person has in the server. For an author without an account,"
+          "Send the name that this person has in the console. For an author without an account,"
               + " create a user without a role.");
     }
     return found.isEmpty() ? List.of(name) : found;

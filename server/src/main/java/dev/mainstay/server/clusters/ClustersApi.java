@@ -80,7 +80,7 @@ public final class ClustersApi {
             "DELETE",
             "/clusters/{cluster}",
             Access.ADMIN,
-            "Remove a cluster from the server. No host is changed.")
+            "Remove a cluster from the console. No host is changed.")
         .required("confirm", TEXT, "The name of the cluster.")
         .changes(this::remove, "/");
 
@@ -142,9 +142,9 @@ public final class ClustersApi {
         decoded.spec().orElseThrow(() -> Workspace.invalid(decoded.problems())).name().value();
     Optional.ofNullable(secrets.get(Secrets.SSH_KEY))
         .ifPresent(key -> Secrets.checkSshKey(Secrets.SSH_KEY, key));
-    if (!clusters.create(name, files, call.caller().name(), "Added to the server")) {
+    if (!clusters.create(name, files, call.caller().name(), "Added to the console")) {
       throw Rejected.conflict(
-          "the server already has a cluster named " + name,
+          "the console already has a cluster named " + name,
           "To change that cluster, create a revision.");
     }
     secrets.forEach(
@@ -165,7 +165,7 @@ public final class ClustersApi {
 
   private void remove(Call call) {
     call.requireConfirmation(
-        "This deletes the revisions, secrets and runs of the cluster from the server.");
+        "This deletes the revisions, secrets and runs of the cluster from the console.");
     revocations.revoke(
         call.cluster(),
         Revocations.Kind.CLUSTER,

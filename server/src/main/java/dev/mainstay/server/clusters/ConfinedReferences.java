@@ -93,7 +93,7 @@ final class ConfinedReferences implements References, StoredKeys {
             new Failure.Unreachable(
                 SshError.SSH_KEY_NOT_FOUND,
                 host,
-                "the server has no secret named " + name,
+                "the console has no secret named " + name,
                 "Add the private key in the settings of the cluster.",
                 false));
   }

@@ -113,9 +113,9 @@ public final class ImportCluster {
           Problem.warning(
               RevisionError.DELETED_FROM_SERVER,
               cluster,
-              "the %s %s was not imported, because an admin has deleted it from the server"
+              "the %s %s was not imported, because an admin has deleted it from the console"
                   .formatted(Words.of(kind).replace('-', ' '), name),
-              "To import it again, start the server once with `--import-deleted`."));
+              "To import it again, start the console once with `--import-deleted`."));
     }
     return isRevoked;
   }
@@ -128,7 +128,7 @@ public final class ImportCluster {
     return new Failure.InvalidFile(
         RevisionError.INVALID_REVISION,
         "cannot import " + file + ":\n" + why,
-        "Correct the files, then start the server again.");
+        "Correct the files, then start the console again.");
   }
 
   private References recording() {

@@ -93,7 +93,7 @@ public record Secrets(Database database, Vault vault, Clock clock) {
     if (!StoredKeys.isUsable(Secret.of(value))) {
       throw Rejected.invalid(
           name + " is not a private SSH key without a passphrase",
-          "Create a key for the server with `ssh-keygen -t ed25519 -N ''`, and authorize it on the"
+          "Create a key for the console with `ssh-keygen -t ed25519 -N ''`, and authorize it on the"
               + " hosts.");
     }
   }

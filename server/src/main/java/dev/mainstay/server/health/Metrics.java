@@ -105,7 +105,7 @@ final class Metrics {
                 "The number of steps that an apply would take.",
                 Summary::drift),
             times(
-                fleet, "checked", "When the server last checked the cluster.", Summary::checkedAt),
+                fleet, "checked", "When the console last checked the cluster.", Summary::checkedAt),
             times(fleet, "seen", "When a host of the cluster last responded.", Summary::seenAt),
             times(fleet, "backup", "When the newest etcd backup was taken.", Summary::backupAt),
             times(

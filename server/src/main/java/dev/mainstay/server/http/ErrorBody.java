@@ -38,8 +38,8 @@ public record ErrorBody(Cause error) {
         new Cause(
             500,
             GeneralError.INTERNAL_ERROR.id(),
-            "the server could not handle the request",
-            "The log of the server has the details.",
+            "the console could not handle the request",
+            "The log of the console has the details.",
             List.of()));
   }
 

@@ -31,7 +31,7 @@ public record Exposure(
     if (!address.isLoopback() && tls.isEmpty() && proxies.isEmpty()) {
       throw new Failure.Usage(
           ListenError.TLS_REQUIRED,
-          "the server does not listen on " + address + " without TLS",
+          "the console does not listen on " + address + " without TLS",
           "Pass `--tls-cert` and `--tls-key`. If a reverse proxy terminates TLS, pass its address"
               + " with `--proxy`.");
     }

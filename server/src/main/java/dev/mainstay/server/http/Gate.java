@@ -119,7 +119,7 @@ public final class Gate {
     if (!exposure.isProxy(peer)) {
       throw new Rejected(
           RequestError.PERMISSION_DENIED,
-          "this server accepts requests only from its proxy, not from " + peer,
+          "this console accepts requests only from its proxy, not from " + peer,
           "Open " + exposure.publicUrl().orElse("") + " instead.");
     }
     // The client controls all entries except the last one, which the proxy has added.

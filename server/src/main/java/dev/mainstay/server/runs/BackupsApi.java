@@ -19,7 +19,7 @@ public record BackupsApi(Backups backups, AuditLog audit) {
     routes.download(
         "/clusters/{cluster}/backups/{name}/download",
         Access.ADMIN,
-        "Download a backup that is stored on the server as a ZIP archive.",
+        "Download a backup that is stored on the console as a ZIP archive.",
         this::download);
   }
 

@@ -35,7 +35,7 @@ public final class ExecuteRun implements Jobs.Worker {
   private static final Duration LATEST_RESUME = Duration.ofMinutes(30);
 
   private static final Outcome HANDED_OVER =
-      new Outcome(RunState.QUEUED, "The server instance has stopped. The next one takes over.");
+      new Outcome(RunState.QUEUED, "The console instance has stopped. The next one takes over.");
 
   private final RunContext context;
   private final Runs runs;
@@ -172,7 +172,7 @@ public final class ExecuteRun implements Jobs.Worker {
       return Optional.of(
               new Outcome(
                   RunState.FAILED,
-                  "The server instance stopped during this run. Check the cluster, then resume the"
+                  "The console instance stopped during this run. Check the cluster, then resume the"
                       + " run."))
           .filter(_ -> !run.request().resumesAutomatically() || isStale(run));
     }

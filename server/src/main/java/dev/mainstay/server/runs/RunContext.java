@@ -35,7 +35,7 @@ public record RunContext(
 
   String internalError(Run run, RuntimeException failure) {
     log.unexpected(run.label(), failure);
-    return "The run failed because of an internal error. The log of the server has the details.";
+    return "The run failed because of an internal error. The log of the console has the details.";
   }
 
   void reportFailure(Run run, String message) {

@@ -201,7 +201,7 @@ public record Schedules(
           "",
           schedule.cluster(),
           "schedule.skip",
-          schedule.id() + ": the server was not running at " + schedule.nextAt());
+          schedule.id() + ": the console was not running at " + schedule.nextAt());
     } else if (schedule.task() == ScheduledTask.DRILL
         && !accounts.has(schedule.createdBy(), Role.ADMIN, schedule.cluster())) {
       audit.record(

@@ -35,7 +35,7 @@ final class SetupAdvice {
           SshError.SSH_HOST_UNRESOLVED,
           ClusterFileError.NODE_NAME_UNRESOLVED ->
           "Check the address and the SSH port in the step \"Hosts\". The host must run sshd, and"
-              + " this server must be able to reach it.";
+              + " this console must be able to reach it.";
       case SshError.ROOT_ACCESS_REQUIRED, SshError.SUDO_PASSWORD_REJECTED ->
           "In the step \"Hosts\", enter root or a user who may use sudo, and any password that sudo"
               + " requires.";

@@ -75,7 +75,7 @@ public record SetupForms(
   private void validate(String name, FileSet files) {
     if (workspaces.clusters().find(name).isPresent()) {
       throw Rejected.conflict(
-          "the server already has a cluster named " + name,
+          "the console already has a cluster named " + name,
           "Enter another name in the step \"Hosts\".");
     }
     List<Problem> errors =

@@ -45,7 +45,7 @@ public final class CopyDatabase {
           .anyMatch(table -> target.number("SELECT COUNT(*) AS n FROM " + table) > 0)) {
         throw new Failure.Refused(
             StorageError.DATABASE_NOT_EMPTY,
-            "the target database already contains the data of a server",
+            "the target database already contains the data of a console",
             "Nothing was copied. Create an empty database, and pass its URL.");
       }
       return TABLES.stream().mapToLong(table -> copy(source, target, table)).sum();

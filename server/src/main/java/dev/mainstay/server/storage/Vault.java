@@ -76,7 +76,7 @@ public final class Vault {
     return new Failure.Failed(
         StorageError.SERVER_KEY_UNUSABLE,
         "cannot use the encryption key " + file + ": " + why,
-        "All instances of a server need the key file of the first one. Copy that file, and pass it"
+        "All instances of a console need the key file of the first one. Copy that file, and pass it"
             + " with `--key-file`.");
   }
 

@@ -64,10 +64,10 @@ final class ConfinementTest {
             references.secretFile(file),
             references.secretFile("key"))) {
       assertThatThrownBy(() -> source.reveal("password", environment))
-          .hasMessageContaining("the server has no secret named");
+          .hasMessageContaining("the console has no secret named");
     }
     assertThatThrownBy(() -> references.find(Optional.of(references.sshKey(file)), "m1"))
-        .hasMessageContaining("the server has no secret named");
+        .hasMessageContaining("the console has no secret named");
     assertThat(references.find(Optional.of(references.sshKey("./key").toAbsolutePath()), "m1"))
         .isEqualTo(Secret.of("private"));
   }

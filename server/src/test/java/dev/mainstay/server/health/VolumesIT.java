@@ -255,9 +255,9 @@ final class VolumesIT {
     try (Workspace workspace = workspaces.openDraft(files.with(own.toString(), PEM), Map.of())) {
       VolumeBackupSpec backup = VolumeBackupKeys.of(workspace.cluster().spec()).orElseThrow();
       assertThatThrownBy(() -> backup.password().reveal("password", environment))
-          .hasMessageContaining("the server has no secret named");
+          .hasMessageContaining("the console has no secret named");
       assertThatThrownBy(() -> new BucketAccess(backup.bucket()))
-          .hasMessageContaining("the server has no secret named");
+          .hasMessageContaining("the console has no secret named");
     }
     try (Workspace workspace = workspaces.openDraft(files, Map.of("file:" + own, "key"))) {
       assertThatThrownBy(() ->

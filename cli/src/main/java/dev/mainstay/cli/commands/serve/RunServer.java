@@ -83,7 +83,7 @@ final class RunServer {
                       Message.of("If you cannot sign in, run %s.", mainstay("serve login"))));
       signal.endWith(ExitCode.DONE);
       signal.await(ChronoUnit.FOREVER.getDuration());
-      terminal.tell("Stopping the server.");
+      terminal.tell("Stopping the console.");
     }
     return ExitCode.DONE;
   }
@@ -142,7 +142,7 @@ final class RunServer {
     ServerStorage source = storage(options, Optional.empty(), Optional.empty());
     long rows = source.copyTo(options.database);
     terminal.tell(
-        "Copied %s rows. The SQLite database is unchanged. Start the server with the same `--database`. Every instance needs the same encryption key."
+        "Copied %s rows. The SQLite database is unchanged. Start the console with the same `--database`. Every instance needs the same encryption key."
             .formatted(rows));
     return ExitCode.DONE;
   }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
     description = {
       "Serve web pages and a REST API for all your clusters.",
       "",
-      "The server imports cluster.yaml if it exists, and prints a link that signs you in. Clusters"
+      "The console imports cluster.yaml if it exists, and prints a link that signs you in. Clusters"
           + " and the other commands work without it."
     })
 public final class ServeCommand implements Callable<Integer> {
@@ -33,7 +33,7 @@ public final class ServeCommand implements Callable<Integer> {
       names = "--import-deleted",
       description =
           "Also import the clusters, secrets and host keys that an admin has deleted from the"
-              + " server.")
+              + " console.")
   boolean importsDeleted;
 
   @Option(
@@ -48,7 +48,7 @@ public final class ServeCommand implements Callable<Integer> {
   @Option(
       names = "--tls-cert",
       paramLabel = "FILE",
-      description = "The server's certificate and its chain, in PEM format.")
+      description = "The console's certificate and its chain, in PEM format.")
   @Nullable Path certificate;
 
   @Option(
@@ -102,21 +102,21 @@ public final class ServeCommand implements Callable<Integer> {
       names = "--key-file",
       paramLabel = "FILE",
       description =
-          "The key that encrypts secrets in the database (default: secret.key in the server's"
+          "The key that encrypts secrets in the database (default: secret.key in the console's"
               + " directory).")
   @Nullable Path keyFile;
 
   @Option(
       names = "--backups",
       paramLabel = "DIR",
-      description = "Where to store etcd backups (default: backups in the server's directory).")
+      description = "Where to store etcd backups (default: backups in the console's directory).")
   @Nullable Path backups;
 
   @Option(
       names = "--allow-mirror",
       paramLabel = "HOST=URL",
       description =
-          "Let cluster files use this entry of upstream.mirrors. The server runs programs that it"
+          "Let cluster files use this entry of upstream.mirrors. The console runs programs that it"
               + " downloads from there. Can be repeated.")
   List<String> mirrors = List.of();
 
@@ -125,12 +125,12 @@ public final class ServeCommand implements Callable<Integer> {
       paramLabel = "PATH|URL",
       description =
           "Let cluster files use this provider program, or this URL of a provider's API. The"
-              + " program runs with the server's rights and environment. Can be repeated.")
+              + " program runs with the console's rights and environment. Can be repeated.")
   List<String> providers = List.of();
 
   @Option(
       names = "--allow-own-machine",
-      description = "Let cluster files name the machine that the server runs on as a node.")
+      description = "Let cluster files name the machine that the console runs on as a node.")
   boolean allowsOwnMachine;
 
   private final Session session;
@@ -154,7 +154,7 @@ public final class ServeCommand implements Callable<Integer> {
   @Command(
       name = "login",
       description =
-          "Print a one-time link that signs you in. Run it on the server, as the server's user.")
+          "Print a one-time link that signs you in. Run it on the console's machine, as its user.")
   static final class LoginCommand implements Callable<Integer> {
     @Mixin StorageOptions storage = new StorageOptions();
 
@@ -184,8 +184,8 @@ public final class ServeCommand implements Callable<Integer> {
   @Command(
       name = "migrate",
       description =
-          "Copy the server's data from SQLite to the empty PostgreSQL database that --database"
-              + " names. Stop the server first.")
+          "Copy the console's data from SQLite to the empty PostgreSQL database that --database"
+              + " names. Stop the console first.")
   static final class MigrateCommand implements Callable<Integer> {
     @Mixin StorageOptions storage = new StorageOptions();
 

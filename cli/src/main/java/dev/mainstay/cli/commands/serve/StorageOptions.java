@@ -10,7 +10,7 @@ final class StorageOptions {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "The server's directory (default: ~/.local/share/mainstay/server).")
+      description = "The console's directory (default: ~/.local/share/mainstay/server).")
   @Nullable Path data;
 
   @Option(
