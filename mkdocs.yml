@@ -18,6 +18,7 @@ nav:
   - Start:
       - Overview: README.md
       - docs/getting-started.md
+      - Tutorial: docs/tutorial.md
       - Contents: docs/README.md
       - docs/glossary.md
   - Tasks:
@@ -44,6 +45,7 @@ nav:
           - docs/tasks/dns.md
       - Run applications:
           - docs/tasks/built-in-addons.md
+          - docs/tasks/publish.md
           - docs/tasks/addons.md
           - docs/tasks/registries.md
           - docs/tasks/runtimes.md
@@ -124,6 +126,7 @@ nav:
           - docs/troubleshooting/ssh.md
           - docs/troubleshooting/status.md
           - docs/troubleshooting/upgrades.md
+          - docs/troubleshooting/ingress.md
           - docs/troubleshooting/volumes.md
           - Earlier etcd messages: docs/etcd.md
   - Design:
@@ -145,6 +148,7 @@ nav:
       - bench/addons/RESULTS.md
       - bench/etcd/RESULTS.md
       - bench/volumes/RESULTS.md
+      - bench/shop/RESULTS.md
       - bench/failover/RESULTS.md
       - bench/move/RESULTS.md
       - bench/autopilot/RESULTS.md
@@ -193,3 +197,4 @@ nav:
           - docs/decisions/0035-node-controller.md
           - docs/decisions/0036-java-runtime.md
           - docs/decisions/0037-volumes.md
+          - docs/decisions/0038-public-ingress.md

@@ -43,7 +43,10 @@ lint_javascript() {
 }
 
 lint_go() {
-  CGO_ENABLED=0 go vet -C e2e/load -buildvcs=false '-gcflags=all=-N -l -dwarf=false' . && ! "$(go env GOROOT)/bin/gofmt" -d e2e/load | grep .
+  local module
+  for module in e2e/load examples/shop/app; do
+    CGO_ENABLED=0 go vet -C $module -buildvcs=false '-gcflags=all=-N -l -dwarf=false' . && ! "$(go env GOROOT)/bin/gofmt" -d $module | grep . || return
+  done
 }
 
 lint_other_languages() {

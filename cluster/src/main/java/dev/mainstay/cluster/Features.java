@@ -10,6 +10,7 @@ import dev.mainstay.cluster.etcd.BackupsFeature;
 import dev.mainstay.cluster.failover.FailoverFeature;
 import dev.mainstay.cluster.hosts.containerd.ContainerdFeature;
 import dev.mainstay.cluster.hosts.preparation.PreparationFeature;
+import dev.mainstay.cluster.ingress.IngressFeature;
 import dev.mainstay.cluster.logins.KeysFeature;
 import dev.mainstay.cluster.network.dns.DnsFeature;
 import dev.mainstay.cluster.network.firewall.FirewallFeature;
@@ -76,7 +77,8 @@ public final class Features {
           new KeysFeature(),
           new NodeRepairFeature(),
           new ServersFeature(),
-          new ServerRemovalFeature());
+          new ServerRemovalFeature(),
+          new IngressFeature());
 
   private Features() {}
 

@@ -3,6 +3,8 @@ package dev.mainstay.e2e;
 import static java.util.stream.Collectors.joining;
 
 import dev.mainstay.cli.SameProcess;
+import dev.mainstay.model.storage.WholeFile;
+import dev.mainstay.ssh.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -156,6 +158,17 @@ final class Program {
       Files.deleteIfExists(dump);
       Files.delete(dump.getParent());
     }
+  }
+
+  /** Writes a script that starts the program as it is built, for other scripts. */
+  static Path script(Path file) throws IOException {
+    WholeFile.write(
+        file,
+        launcherOf("playground").stream()
+            .map(Shell::quote)
+            .collect(joining(" ", "#!/bin/sh\nexec ", " \"$@\"\n")),
+        "rwx------");
+    return file;
   }
 
   private static List<String> launcherOf(String command) {

@@ -25,7 +25,13 @@ public sealed interface AddonSource {
    *
    * @param addresses the address ranges of the load balancer; empty for the other add-ons
    */
-  record BuiltIn(BuiltInAddon addon, List<AddressRange> addresses) implements AddonSource {
+  record BuiltIn(BuiltInAddon addon, List<AddressRange> addresses, IngressSpec ingress)
+      implements AddonSource {
+    /** Without the settings of the ingress. */
+    public BuiltIn(BuiltInAddon addon, List<AddressRange> addresses) {
+      this(addon, addresses, IngressSpec.NONE);
+    }
+
     public BuiltIn {
       addresses = List.copyOf(addresses);
     }

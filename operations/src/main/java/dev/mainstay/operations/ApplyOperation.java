@@ -6,6 +6,8 @@ import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.Changes;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.etcd.bucket.CheckBucket;
+import dev.mainstay.cluster.ingress.IngressError;
+import dev.mainstay.cluster.ingress.PublicAddresses;
 import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.cluster.servers.ServerPlan;
@@ -345,7 +347,7 @@ public final class ApplyOperation implements Operation {
     return Message.from(
         changes.leavesChangesByHand()
             ? "Nothing to do. Some nodes have manual changes. Mainstay does not overwrite them."
-            : "Nothing to do. " + matches(changes));
+            : "Nothing to do. " + matches(changes) + PublicAddresses.records(changes.spec()));
   }
 
   private Message success(Changes changes, List<String> only) {
@@ -376,6 +378,7 @@ public final class ApplyOperation implements Operation {
         ? matches(changes)
             + " Its API endpoint on every node is https://"
             + changes.spec().endpoint()
+            + PublicAddresses.records(changes.spec())
         : "The cluster runs Kubernetes " + reached + ". Planning the next version.";
   }
 
@@ -387,6 +390,7 @@ public final class ApplyOperation implements Operation {
       return "The cluster matches the cluster file, except that its servers could not be checked.";
     }
     return warns(changes, QueryError.OBSERVATION_FAILED)
+            || warns(changes, IngressError.LOAD_BALANCER_UNKNOWN)
         ? "The cluster matches the cluster file, except for what could not be checked."
         : "The cluster matches the cluster file.";
   }

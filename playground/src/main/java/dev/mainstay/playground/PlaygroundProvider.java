@@ -148,13 +148,37 @@ public final class PlaygroundProvider {
           write(target.orElseThrow().put(FENCED, true));
           playground.stop(host(target.orElseThrow()));
         }
-        case "delete" -> playground.remove(host(target.orElseThrow()));
+        case "delete" -> {
+          playground.remove(host(target.orElseThrow()));
+          balancer().configure(this::servers, "");
+        }
+        case "load-balancer-offer" -> response.set("offer", PlaygroundLoadBalancer.offer());
+        case "get-load-balancer" ->
+            response.set("loadBalancer", balancer().describe(servers()).orElse(null));
+        case "provide-load-balancer" -> balancer().provide(request, this::servers);
+        case "add-target" ->
+            balancer().configure(this::servers, target.orElseThrow().path("id").asString());
+        case "resources" ->
+            balancer()
+                .order()
+                .ifPresent(order ->
+                    response
+                        .putArray("resources")
+                        .addObject()
+                        .put("id", PlaygroundLoadBalancer.ID)
+                        .put("name", "load balancer")
+                        .set("clusterId", order.path("clusterId")));
+        case "delete-resource" -> balancer().delete();
         default -> {}
       }
       return response;
     } catch (PlaygroundException failure) {
       return error("refused", String.valueOf(failure.getMessage()));
     }
+  }
+
+  private PlaygroundLoadBalancer balancer() {
+    return new PlaygroundLoadBalancer(playground, state);
   }
 
   private static void verify(String image, ObjectNode response) {

@@ -6,12 +6,15 @@ import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.Role;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -43,7 +46,9 @@ public enum Pack {
   /** rsync, which a node gets when a volume moves from it or to it. */
   RSYNC,
   /** restic, for the backups of volumes. */
-  RESTIC;
+  RESTIC,
+  /** lego, with which the masters order the certificates of the ingress. */
+  LEGO;
 
   /** The packs that fast failover needs. They are the same for fetched and built bundles. */
   public static final List<Pack> FAILOVER = List.of(JAVA_RUNTIME, NODE_CONTROLLER);
@@ -62,6 +67,15 @@ public enum Pack {
       case KEEPALIVED -> Optional.of(Keepalived.PACK);
       case RSYNC -> Optional.of(DebianPack.tool("rsync", "3.4.1"));
       case RESTIC -> Optional.of(DebianPack.tool("restic", "0.18.0"));
+      case LEGO ->
+          Optional.of(
+              new DebianPack(
+                  "lego",
+                  "usr/bin/lego",
+                  "4.9.1",
+                  "/usr/local/lib/mainstay/lego",
+                  Set.of(Role.MASTER),
+                  Map.of()));
       default -> Optional.empty();
     };
   }
@@ -91,6 +105,10 @@ public enum Pack {
     if (VolumeBackupKeys.of(spec).isPresent()) {
       // The backup agent is a part of the node controller's program.
       packs.add(RESTIC);
+      packs.addAll(FAILOVER);
+    }
+    if (IngressSpec.of(spec).https().isPresent()) {
+      packs.add(LEGO);
       packs.addAll(FAILOVER);
     }
     return packs;

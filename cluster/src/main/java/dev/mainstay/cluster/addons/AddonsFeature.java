@@ -5,6 +5,7 @@ import dev.mainstay.cluster.addons.helm.ChartHealth;
 import dev.mainstay.cluster.addons.helm.FindChartChanges;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.checks.cluster.NodeStartup;
+import dev.mainstay.cluster.ingress.PublicAddresses;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Observation;
@@ -21,12 +22,14 @@ import java.util.Optional;
 
 /** Installs, repairs and removes add-ons after everything that they may depend on. */
 public final class AddonsFeature implements Feature {
-  /** While the API is down, the next plan inspects the add-ons. */
+  /** While the API is down or the load balancer is unknown, the next plan inspects the add-ons. */
   @Override
   public void observe(Observation observation) throws InterruptedException {
     Optional<AddonSupply> supply = observation.addons();
     PlanCharts changes =
-        supply.isEmpty() || observation.input().facts().isApiDown(observation.input().spec())
+        supply.isEmpty()
+                || PublicAddresses.awaitsBalancer(observation.input().spec())
+                || observation.input().facts().isApiDown(observation.input().spec())
             ? PlanCharts.NOT_INSPECTED
             : changes(observation, supply.get());
     changes.warnings().forEach(observation::warn);

@@ -27,6 +27,8 @@ public record HostService(String name, String purpose, boolean hasTimer) {
   public static final HostService FIREWALL = new HostService("firewall", "the firewall", false);
   public static final HostService VOLUME_BACKUP =
       new HostService("volume-backup", "volume backups", true);
+  public static final HostService ACME =
+      new HostService("acme", "the certificates of the ingress", true);
   public static final List<HostService> ALL =
       List.of(
           RENEWAL,
@@ -37,7 +39,8 @@ public record HostService(String name, String purpose, boolean hasTimer) {
           NODE_FAILOVER,
           SHUTDOWN,
           FIREWALL,
-          VOLUME_BACKUP);
+          VOLUME_BACKUP,
+          ACME);
 
   /**
    * In a container with cgroup v1, systemd can miss the exit of a child process, and wait for 90 s.

@@ -73,7 +73,14 @@ public interface Provider {
   /** Creates or updates what the servers share, and returns a phrase for each change. */
   List<String> prepare(SharedSettings settings, boolean isDryRun) throws InterruptedException;
 
-  /** Everything else that Mainstay has created for clusters of this name. */
+  /** Empty if the provider has no such product. */
+  default Optional<LoadBalancers> loadBalancers() {
+    return Optional.empty();
+  }
+
+  /**
+   * Everything else that Mainstay has created for clusters of this name, in the order of deletion.
+   */
   List<Resource> resources(String cluster) throws InterruptedException;
 
   void deleteResource(Resource resource) throws InterruptedException;

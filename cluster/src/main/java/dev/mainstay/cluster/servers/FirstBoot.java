@@ -72,6 +72,7 @@ public record FirstBoot(
       run(server, LASTING, "disabling cloud-init", "servers/disable-cloud-init");
       servers.ejectSeed(server);
     }
+    new OwnLoadBalancer(servers).add(server);
     return servers.label(server, Labels.FIRST_KEY, "");
   }
 

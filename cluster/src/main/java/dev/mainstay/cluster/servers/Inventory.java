@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.servers;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.mainstay.cluster.providers.LoadBalancer;
 import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
  * @param unreachable the members that were checked and did not respond
  * @param doubt why no server may be created or deleted now; otherwise empty
  * @param stored the stored configuration, if it was just read
+ * @param balancer the load balancer when it was last seen
  */
 public record Inventory(
     String id,
@@ -46,7 +48,8 @@ public record Inventory(
     List<Server> servers,
     Set<NodeName> unreachable,
     String doubt,
-    @JsonIgnore Optional<ClusterSpec> stored) {
+    @JsonIgnore Optional<ClusterSpec> stored,
+    Optional<LoadBalancer> balancer) {
   public static final Inventory NONE =
       new Inventory("", false, State.NEW, List.of(), Map.of(), List.of(), Set.of(), "");
 
@@ -67,6 +70,7 @@ public record Inventory(
     servers = List.copyOf(servers);
     unreachable = Set.copyOf(unreachable);
     stored = Objects.requireNonNullElse(stored, Optional.empty());
+    balancer = Objects.requireNonNullElse(balancer, Optional.empty());
   }
 
   /** An inventory without a stored configuration. */
@@ -79,7 +83,17 @@ public record Inventory(
       List<Server> servers,
       Set<NodeName> unreachable,
       String doubt) {
-    this(id, isProven, state, members, last, servers, unreachable, doubt, Optional.empty());
+    this(
+        id,
+        isProven,
+        state,
+        members,
+        last,
+        servers,
+        unreachable,
+        doubt,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** The servers of {@code owner}, and the {@code members} at the addresses in the listing. */
@@ -114,21 +128,30 @@ public record Inventory(
         servers,
         unreachable,
         doubt,
-        Optional.of(applied));
+        Optional.of(applied),
+        balancer);
   }
 
   Inventory withUnreachable(Set<NodeName> others) {
-    return new Inventory(id, isProven, state, members, last, servers, others, doubt, stored);
+    return new Inventory(
+        id, isProven, state, members, last, servers, others, doubt, stored, balancer);
+  }
+
+  public Inventory withBalancer(Optional<LoadBalancer> other) {
+    return new Inventory(
+        id, isProven, state, members, last, servers, unreachable, doubt, stored, other);
   }
 
   /** The same, but no server may be created or deleted. */
   public Inventory doubting(String why) {
-    return new Inventory(id, isProven, state, members, last, servers, unreachable, why, stored);
+    return new Inventory(
+        id, isProven, state, members, last, servers, unreachable, why, stored, balancer);
   }
 
   /** The same for a run that creates servers with {@code otherId}. */
   public Inventory owning(String otherId) {
-    return new Inventory(otherId, true, state, members, last, servers, unreachable, doubt, stored);
+    return new Inventory(
+        otherId, true, state, members, last, servers, unreachable, doubt, stored, balancer);
   }
 
   public Optional<Server> serverOf(Member member) {
@@ -251,11 +274,12 @@ public record Inventory(
         .with(Placement.KEY, PlannedZones.placements(servers));
   }
 
-  /** {@code file} with the ID, and with what only the stored configuration has. */
+  /** {@code file} with the ID, the load balancer, and what only the stored configuration has. */
   public ClusterSpec withHistory(ClusterSpec file) {
     NodeGroups groups = file.get(NodeGroups.KEY);
     return file.with(
-        NodeGroups.KEY, groups.with(id, groups.groups()).after(last).inheriting(applied()));
+            NodeGroups.KEY, groups.with(id, groups.groups()).after(last).inheriting(applied()))
+        .with(LoadBalancer.KEY, balancer);
   }
 
   private NodeGroups applied() {
@@ -306,7 +330,8 @@ public record Inventory(
   }
 
   Inventory withMembers(List<Member> others) {
-    return new Inventory(id, isProven, state, others, last, servers, unreachable, doubt, stored);
+    return new Inventory(
+        id, isProven, state, others, last, servers, unreachable, doubt, stored, balancer);
   }
 
   /** The failure for a change of the servers while there is a {@link #doubt}. */

@@ -15,6 +15,7 @@ import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
@@ -30,30 +31,36 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The only code that creates, powers off or deletes anything at a provider. It reads each server
- * again first, and verifies each result.
+ * With {@link OwnLoadBalancer}, the only code that changes anything at a provider. It reads each
+ * server again first, and verifies each result.
  */
 public record OwnServers(Provider provider, ClusterSpec file, String clusterId) {
   private static final int ATTEMPTS = 3;
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-  /** See {@link Provider#prepare}. */
+  /** See {@link Provider#prepare}. This includes the load balancer. */
   public List<String> prepare(boolean isDryRun) throws InterruptedException {
     NodeGroups groups = file.get(NodeGroups.KEY);
     List<NodeSpec> templates =
         groups.groups().isEmpty()
             ? List.of(file.masters().getFirst())
             : groups.groups().stream().map(NodeGroup::template).toList();
-    return provider.prepare(
-        new SharedSettings(
-            file.name().value(),
-            clusterId,
-            Prices.locations(file),
-            groups.allow().stream().map(Cidr::toString).toList(),
-            Stream.concat(templates.stream().map(node -> node.ssh().port()), Stream.of(6443))
-                .distinct()
-                .toList()),
-        isDryRun);
+    List<String> changes =
+        provider.prepare(
+            new SharedSettings(
+                file.name().value(),
+                clusterId,
+                Prices.locations(file),
+                groups.allow().stream().map(Cidr::toString).toList(),
+                Stream.concat(templates.stream().map(node -> node.ssh().port()), Stream.of(6443))
+                    .distinct()
+                    .toList(),
+                IngressSpec.of(file).isExposedBy(IngressSpec.Exposure.NODES)
+                    ? IngressSpec.PORTS
+                    : List.of()),
+            isDryRun);
+    return Stream.concat(changes.stream(), new OwnLoadBalancer(this).prepare(isDryRun).stream())
+        .toList();
   }
 
   /** Orders a server, unless it exists. It does not wait for its boot. */
@@ -246,7 +253,7 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
     }
   }
 
-  private Server current(Server server) throws InterruptedException {
+  Server current(Server server) throws InterruptedException {
     return read(server).orElseThrow(() -> changed(server));
   }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.servers;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.mainstay.cluster.providers.Offer;
 import dev.mainstay.cluster.providers.Provider;
 import dev.mainstay.cluster.providers.Server;
@@ -9,11 +10,24 @@ import dev.mainstay.model.provider.NodeGroups;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The list prices of a provider. */
-public record Prices(List<Offer> offers) {
+/**
+ * The list prices of a provider.
+ *
+ * @param newBalancer the load balancer that has yet to be created
+ */
+public record Prices(List<Offer> offers, @JsonIgnore Optional<Offer> newBalancer) {
+  public Prices {
+    newBalancer = Objects.requireNonNullElse(newBalancer, Optional.empty());
+  }
+
+  public Prices(List<Offer> offers) {
+    this(offers, Optional.empty());
+  }
+
   /** Queries the offers for all groups of {@code file}. */
   public static Prices query(Provider provider, ClusterSpec file) throws InterruptedException {
     NodeGroups groups = file.get(NodeGroups.KEY);

@@ -40,6 +40,7 @@ public record ServerHealth(ClusterSpec file, Inventory inventory) {
     List<Problem> problems =
         new ArrayList<>(strays().stream().map(server -> stray(server, prices, List.of())).toList());
     inventory.unproven(file).ifPresent(why -> problems.add(why.asProblem().asWarning()));
+    unusedBalancer().ifPresent(problems::add);
     for (Member member : inventory.members()) {
       Optional<Server> server = inventory.serverOf(member);
       if (server.isEmpty()) {
@@ -78,5 +79,21 @@ public record ServerHealth(ClusterSpec file, Inventory inventory) {
             "If an apply was interrupted, run it again. If the server was once a node, its disk may"
                 + " hold data. To delete both, run %s.",
             mainstay("apply --remove " + Labels.node(server))));
+  }
+
+  public Optional<Problem> unusedBalancer() {
+    return inventory
+        .balancer()
+        .filter(_ -> !OwnLoadBalancer.isWanted(file))
+        .map(balancer ->
+            Problem.warning(
+                ServerError.LOAD_BALANCER_UNUSED,
+                "provider",
+                "the load balancer %s (%s) still costs money, but the cluster file no longer has `expose: provider`"
+                    .formatted(balancer.id(), String.join(", ", balancer.addresses())),
+                Message.of(
+                    "Delete it at the provider when DNS no longer has its addresses. %s deletes it"
+                        + " too.",
+                    mainstay("destroy"))));
   }
 }

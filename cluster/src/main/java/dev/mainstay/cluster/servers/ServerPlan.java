@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.servers;
 
 import dev.mainstay.cluster.nodes.gate.Removal;
+import dev.mainstay.cluster.providers.LoadBalancer;
 import dev.mainstay.cluster.providers.Offer;
 import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.model.ClusterSpec;
@@ -60,6 +61,11 @@ public record ServerPlan(
       Optional<BigDecimal> before,
       Optional<BigDecimal> after,
       String currency) {
+    /** The same if nothing at all is left afterwards. */
+    public Summary ofDestruction() {
+      return new Summary(create, delete, before, Prices.sum(Stream.empty()), currency);
+    }
+
     public Message text() {
       return Message.from(
           "Servers to create: %s. Servers to delete: %s.\n%s"
@@ -152,13 +158,19 @@ public record ServerPlan(
     return new Summary(
         orders().stream().map(order -> order.name().value()).toList(),
         deleted.stream().map(server -> server.label(Labels.NODE)).toList(),
-        Prices.sum(inventory.servers().stream().map(prices::of)),
         Prices.sum(
             Stream.concat(
-                inventory.servers().stream()
-                    .filter(server -> !deleted.contains(server))
-                    .map(prices::of),
-                orders().stream().map(order -> order.offers().getFirst().monthly()))),
+                inventory.servers().stream().map(prices::of),
+                inventory.balancer().stream().map(LoadBalancer::monthly))),
+        Prices.sum(
+            Stream.of(
+                    inventory.servers().stream()
+                        .filter(server -> !deleted.contains(server))
+                        .map(prices::of),
+                    inventory.balancer().stream().map(LoadBalancer::monthly),
+                    prices.newBalancer().stream().map(Offer::monthly),
+                    orders().stream().map(order -> order.offers().getFirst().monthly()))
+                .flatMap(some -> some)),
         prices.currency());
   }
 
@@ -167,7 +179,7 @@ public record ServerPlan(
    * choices exceed it, nothing is ordered.
    */
   public ServerPlan within(Optional<Integer> maxMonthly, Inventory inventory, Prices prices) {
-    if (maxMonthly.isEmpty() || orders().isEmpty()) {
+    if (maxMonthly.isEmpty() || (orders().isEmpty() && prices.newBalancer().isEmpty())) {
       return this;
     }
     Optional<BigDecimal> after = summary(inventory, prices).after();
@@ -193,7 +205,8 @@ public record ServerPlan(
               "No server was created. Raise or remove the limit, ask for less, or delete stray"
                   + " servers."));
     }
-    BigDecimal slack = left.get().divide(BigDecimal.valueOf(orders().size()), RoundingMode.DOWN);
+    BigDecimal slack =
+        left.get().divide(BigDecimal.valueOf(Math.max(1, orders().size())), RoundingMode.DOWN);
     UnaryOperator<Creation> limited =
         creation ->
             new Creation(

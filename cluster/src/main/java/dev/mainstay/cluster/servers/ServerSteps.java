@@ -170,7 +170,7 @@ public record ServerSteps(OwnServers servers, Prices prices) {
       steps.add(
           deletion(server, one.removal().data(), (ServerAction) (_, _) -> servers.delete(server)));
     }
-    Set<String> deletions = ids(steps);
+    // A resource may be attached to a later one.
     resources.forEach(resource ->
         steps.add(
             step(
@@ -178,7 +178,7 @@ public record ServerSteps(OwnServers servers, Prices prices) {
                 "",
                 ServerReason.SERVER_UNWANTED,
                 "delete the " + resource.name(),
-                deletions,
+                ids(steps),
                 (_, _) -> servers.delete(resource))));
     steps.add(
         step(

@@ -1,8 +1,9 @@
 # What features do on a host when other features change its state.
-# Needs: control-plane failover/remove network/virtualip/remove units volumes/backup/remove
+# Needs: control-plane failover/remove ingress/remove network/virtualip/remove units volumes/backup/remove
 before_api_server_stops() { hand_over_virtual_ip; }
 before_reset() {
   remove_virtual_ip
+  remove_acme
   remove_failover
   remove_volume_tools
 }

@@ -11,9 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Reaches the API with the credentials of this node's kubelet. Methods throw {@link ApiException}.
- */
+/** Reaches the API for an agent that a timer starts. Methods throw {@link ApiException}. */
 public final class NodeClient {
   private static final int ATTEMPTS = 3;
 
@@ -69,6 +67,10 @@ public final class NodeClient {
             path,
             "merge-patch+json",
             Json.write(Map.of("metadata", Map.of("annotations", Map.of(key, value))))));
+  }
+
+  public JsonNode send(String method, String path, Object body) {
+    return send(new Transport.Request(method + " " + path, method, path, "json", Json.write(body)));
   }
 
   /** Each attempt has a longer timeout, and may reach another master. */

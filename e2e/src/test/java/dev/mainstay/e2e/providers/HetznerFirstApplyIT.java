@@ -1,4 +1,5 @@
 package dev.mainstay.e2e.providers;
+import dev.mainstay.model.IngressSpec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -59,14 +60,17 @@ final class HetznerFirstApplyIT {
         """
         #!/bin/sh
         for file; do :; done
-        case $1 in init) cp '%1$s' "$file" ;; destroy) cp "$file" '%1$s' ;; esac
+        case $1 in plan) echo '    DOMAIN  A  192.0.2.7' ;; init) cp '%1$s' "$file" ;; destroy) cp "$file" '%1$s' ;; esac
         """
             .formatted(file),
         "rwx------");
+    // No server exists, so the script must not send its request.
+    WholeFile.write(directory.resolve("curl"), "#!/bin/sh\ncase $* in *http://192.0.2.7/) echo 404 ;; esac\n", "rwx------");
     ProcessBuilder trial = new ProcessBuilder("../examples/providers/try.sh", "hetzner");
-    trial.environment().putAll(Map.of("MAINSTAY", program.toString(), "TMPDIR", "" + directory));
+    trial.environment().putAll(Map.of("MAINSTAY", program.toString(), "TMPDIR", "" + directory, "PATH", directory + ":" + System.getenv("PATH")));
     assertThat(trial.start().waitFor()).isZero();
     assertThat(new ControlMachine(directory, hosts).cluster().spec().nodes()).hasSize(4);
+    assertThat(IngressSpec.of(new ControlMachine(directory, hosts).cluster().spec()).expose()).contains(IngressSpec.Exposure.PROVIDER);
   }
 
   @Test

@@ -46,6 +46,7 @@ public final class HetznerStandIn extends StandIn {
 
   private final Set<String> detached = new HashSet<>();
   private final Map<String, String> actionErrors = new HashMap<>();
+  private final HetznerBalancers balancers = new HetznerBalancers(this);
   private long lastDeleted;
 
   public HetznerStandIn(Machines machines) throws IOException {
@@ -81,6 +82,11 @@ public final class HetznerStandIn extends StandIn {
     if (vm == null && !resources.containsKey(key)) {
       return error(404, "not_found");
     }
+    if (path[1].equals("load_balancers") && path.length == 5) {
+      return balancers.act((ObjectNode) requireNonNull(resources.get(key)), path[4], body)
+          ? ok("action", newAction())
+          : error(400, "invalid_input");
+    }
     switch (path.length == 5 ? path[4] : request.method()) {
       case "GET" -> {
         JsonNode found = vm == null ? withServers(requireNonNull(resources.get(key))) : json(vm);
@@ -108,6 +114,9 @@ public final class HetznerStandIn extends StandIn {
       case "poweron" -> start(requireNonNull(vm));
       case "poweroff" -> stop(requireNonNull(vm));
       case "DELETE" -> {
+        if (path[1].equals("load_balancers")) {
+          machines.deleteBalancer();
+        }
         if (resources.remove(key) != null) {
           return new Response(200, Map.of());
         }
@@ -143,9 +152,12 @@ public final class HetznerStandIn extends StandIn {
               IMAGES.stream().filter(image -> Objects.equals(image.get("name"), query.get("name")));
           case "locations" ->
               LOCATIONS.stream().map(name -> Map.of("name", name, "network_zone", "eu-central"));
+          case "load_balancer_types" -> HetznerBalancers.types().stream();
           case "server_types" ->
               Stream.of(
-                  type("retired", "arm", "3.0000", false), type("small", "x86", "5.0000", true));
+                  type("retired", "arm", "3.0000", false),
+                  type("small", "x86", "5.0000", true),
+                  type("large", "x86", "20.0000", true));
           default ->
               new TreeMap<>(resources)
                   .entrySet().stream()
@@ -187,6 +199,10 @@ public final class HetznerStandIn extends StandIn {
         return refuse(Refusal.NAME_TAKEN);
       }
       resources.put(collection + "/" + nextId, body.put("id", nextId++));
+      if (collection.equals("load_balancers")) {
+        balancers.start(body);
+        return new Response(201, Map.of("load_balancer", withServers(body), "action", newAction()));
+      }
       return ok(singular(collection), withServers(body));
     }
     if (withServers(
@@ -226,7 +242,14 @@ public final class HetznerStandIn extends StandIn {
   }
 
   private JsonNode withServers(JsonNode resource) {
+    if (resource.has("services")) {
+      return balancers.json(resource);
+    }
     ObjectNode copy = (ObjectNode) resource.deepCopy();
+    resources.values().stream()
+        .filter(other ->
+            other.has("services") && other.path("network").asInt(0) == resource.path("id").asInt())
+        .forEach(balancer -> copy.withArrayProperty("load_balancers").add(balancer.path("id")));
     copy.path("rules")
         .forEach(
             rule -> ((ObjectNode) rule).set("port", rule.get("port")).putArray("destination_ips"));
@@ -302,7 +325,7 @@ public final class HetznerStandIn extends StandIn {
             .toList());
   }
 
-  private static List<?> prices(String net) {
+  static List<?> prices(String net) {
     return LOCATIONS.stream()
         .map(location ->
             Map.of("location", location, "price_monthly", Map.of("net", net, "gross", "99")))

@@ -1,6 +1,7 @@
 package dev.mainstay.e2e.providers;
 
 import java.io.IOException;
+import java.util.List;
 
 /** What the servers of a stand-in run on. */
 public interface Machines {
@@ -16,4 +17,18 @@ public interface Machines {
   void stop(String name);
 
   void delete(String name);
+
+  /** Starts a load balancer, and returns its address. */
+  default String startBalancer(List<Integer> ports, int healthPort, String healthPath) {
+    return "10.0.0.250";
+  }
+
+  default void addTarget(String name) {}
+
+  /** What the load balancer reports for the machine {@code name}. */
+  default String health(String name) {
+    return "unknown";
+  }
+
+  default void deleteBalancer() {}
 }

@@ -88,10 +88,56 @@ final class OtherImplementationsE2E {
               ours.url(),
               theirs.url(),
               ours.vm("m1").request.toString());
-      assertThat(read).isEqualTo("running 10.0.0.2 10.0.0.2 ['small']");
+      assertThat(read).isEqualTo("running 10.0.0.2 10.0.0.2 ['small', 'large']");
       assertThat(creations(ours)).hasSize(5).isEqualTo(creations(theirs));
       assertThat(theirs.names()).isEmpty();
     }
+  }
+
+  @Test
+  void theOfficialClientOrdersAndReadsTheSameLoadBalancer() throws Exception {
+    try (HetznerStandIn ours = new HetznerStandIn(hosts);
+        HetznerStandIn theirs = new HetznerStandIn(hosts)) {
+      assertThat(
+              new ControlMachine(directory, hosts)
+                  .with(
+                      ours.key(directory),
+                      "type: small, locations: a, image: debian-12",
+                      "masters: 1\naddons: {ingress: {expose: provider}}")
+                  .create())
+          .isEmpty();
+      theirs.vms.putAll(ours.vms);
+      String read =
+          python(
+              """
+              import sys
+              from hcloud import Client
+              from hcloud.load_balancers import LoadBalancerHealtCheckHttp as Http, LoadBalancerHealthCheck as Check, LoadBalancerService as Service, LoadBalancerTarget as Target
+              ours, theirs = (Client(sys.argv[1], api_endpoint=url, api_endpoint_hetzner=url, poll_interval=0.01) for url in sys.argv[2:4])
+              [b] = ours.load_balancers.get_all(label_selector="mainstay-cluster=demo")
+              services = [Service(s.protocol, s.listen_port, s.destination_port, s.proxyprotocol,
+                                  Check(c.protocol, c.port, c.interval, c.timeout, c.retries, Http(path=c.http.path, status_codes=c.http.status_codes)))
+                          for s in b.services for c in [s.health_check]]
+              new = theirs.load_balancers.create(b.name, b.load_balancer_type, services=services, labels=b.labels, location=b.location, network=b.private_net[0].network)
+              [t] = b.targets
+              for action in (new.action, new.load_balancer.add_target(Target(t.type, t.server, use_private_ip=t.use_private_ip))):
+                  action.wait_until_finished()
+              print(b.public_net.ipv4.ip, b.private_net[0].ip, t.health_status[0].status, [t.max_targets for t in ours.load_balancer_types.get_all()])
+              """,
+              StandIn.TOKEN,
+              ours.url(),
+              theirs.url());
+      assertThat(read).isEqualTo("10.0.0.250 10.0.0.250 unknown [75, 3, 25]");
+      assertThat(balancerChanges(ours)).hasSize(2).isEqualTo(balancerChanges(theirs));
+    }
+  }
+
+  private static List<JsonNode> balancerChanges(StandIn account) {
+    return account.requests.stream()
+        .filter(request ->
+            request.method().equals("POST") && request.path().startsWith("/load_balancers"))
+        .map(request -> StandIn.JSON.readTree(request.body()))
+        .toList();
   }
 
   private static Map<String, JsonNode> creations(StandIn account) {

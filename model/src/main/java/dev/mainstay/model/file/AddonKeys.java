@@ -11,6 +11,7 @@ import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Declares {@code addons}. */
 final class AddonKeys {
@@ -56,7 +57,7 @@ final class AddonKeys {
               .example(privateImage())
               .notStored());
 
-  static final List<Key<AddonSpec>> ADDON =
+  private static final List<Key<AddonSpec>> COMMON =
       List.of(
           key(
                   "chart",
@@ -218,6 +219,9 @@ final class AddonKeys {
               .example(example(REMOTE + ", serverSideApply: false"))
               .onChange("The next upgrade of the add-on uses the new setting.")
               .storedAs(AddonSpec::serverSideApply));
+
+  static final List<Key<AddonSpec>> ADDON =
+      Stream.concat(COMMON.stream(), IngressKeys.KEYS.stream()).toList();
 
   static final Key<ClusterSpec> ADDONS =
       key(

@@ -5,6 +5,7 @@ import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.AddressRange;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Networks;
 import dev.mainstay.model.NodeSpec;
@@ -39,6 +40,10 @@ record AddonSourceReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, Net
     if (!builtIn.equals(Optional.of(BuiltInAddon.LOAD_BALANCER))) {
       reject(entries, List.of("addresses"), "the built-in add-on load-balancer");
     }
+    boolean isIngress = builtIn.equals(Optional.of(BuiltInAddon.INGRESS));
+    if (!isIngress) {
+      reject(entries, Key.names(IngressKeys.KEYS), "the built-in add-on ingress");
+    }
     if (entries.has("chart")) {
       reject(entries, List.of("manifests"), "an add-on without `chart`");
       return entries.get("chart").flatMap(chart -> chart(addon, chart, entries));
@@ -49,7 +54,8 @@ record AddonSourceReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, Net
       return Optional.of(
           new AddonSource.BuiltIn(
               builtIn.get(),
-              builtIn.get() == BuiltInAddon.LOAD_BALANCER ? addresses(addon, entries) : List.of()));
+              builtIn.get() == BuiltInAddon.LOAD_BALANCER ? addresses(addon, entries) : List.of(),
+              isIngress ? new IngressKeys(yaml, fields).read(entries) : IngressSpec.NONE));
     }
     if (name.equals(AddonSpec.CILIUM) && network.plugin() == NetworkSpec.Plugin.CILIUM && !isOwn) {
       reject(entries, List.of("namespace"), "an add-on that is not built in");

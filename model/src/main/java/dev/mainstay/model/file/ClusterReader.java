@@ -269,7 +269,7 @@ public final class ClusterReader {
     if (name.isEmpty() || domain.isEmpty() || version.isEmpty() || !hasMaster) {
       return Optional.empty();
     }
-    return Optional.of(
+    ClusterSpec spec =
         new ClusterSpec(
                 name.get(),
                 domain.get(),
@@ -289,7 +289,11 @@ public final class ClusterReader {
                 naming,
                 adopt,
                 features)
-            .withSpares(spares));
+            .withSpares(spares);
+    if (source.isOnDisk() && yaml.problems().stream().noneMatch(Problem::isError)) {
+      IngressKeys.checkNodes(spec, yaml, entries);
+    }
+    return Optional.of(spec);
   }
 
   private Optional<Value> required(Value top, Section entries, String key) {

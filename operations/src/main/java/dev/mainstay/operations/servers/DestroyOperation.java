@@ -106,7 +106,8 @@ public final class DestroyOperation implements Operation {
     Optional<ServerPlan.Summary> summary =
         Optional.of(
                 new ServerPlan(List.of(), List.of(), departures, List.of(), Optional.empty(), false)
-                    .summary(inventory, prices))
+                    .summary(inventory, prices)
+                    .ofDestruction())
             .filter(_ -> !plan.isEmpty());
     List<String> costs = new ArrayList<>(provided.provider().otherCosts());
     file.etcdBackup().bucket().ifPresent(_ -> costs.add("the bucket with the etcd backups"));

@@ -10,8 +10,10 @@ import dev.mainstay.cluster.servers.Departure;
 import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.cluster.servers.Inventory.State;
 import dev.mainstay.cluster.servers.Labels;
+import dev.mainstay.cluster.servers.OwnLoadBalancer;
 import dev.mainstay.cluster.servers.PlanServers;
 import dev.mainstay.cluster.servers.Prices;
+import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.cluster.servers.ServerPlan;
 import dev.mainstay.cluster.servers.ServerSteps;
 import dev.mainstay.engine.Reason;
@@ -58,7 +60,10 @@ record FindServerChanges(
     try {
       steps = steps(inventory);
       wanted = orderable(withData(inventory, steps.prices()));
-      shared = failedOrder.isEmpty() ? steps.servers().prepare(true) : List.of();
+      shared =
+          failedOrder.isEmpty() && canAffordBalancer(wanted, inventory, steps.prices())
+              ? steps.servers().prepare(true)
+              : List.of();
     } catch (Failure failure) {
       if (inventory.state() == State.RUNNING
           && (failure.code() == ProviderError.PROVIDER_UNAVAILABLE
@@ -125,9 +130,23 @@ record FindServerChanges(
   }
 
   private ServerSteps steps(Inventory inventory) throws InterruptedException {
-    return provided.steps(
-        inventory.id().isEmpty() ? inventory.owning(UUID.randomUUID().toString()) : inventory,
-        Prices.query(provided.provider(), request.file()));
+    Inventory owner =
+        inventory.id().isEmpty() ? inventory.owning(UUID.randomUUID().toString()) : inventory;
+    ServerSteps steps = provided.steps(owner, Prices.query(provided.provider(), request.file()));
+    return OwnLoadBalancer.isWanted(request.file()) && inventory.balancer().isEmpty()
+        ? provided.steps(
+            owner,
+            new Prices(
+                steps.prices().offers(), Optional.of(new OwnLoadBalancer(steps.servers()).offer())))
+        : steps;
+  }
+
+  private boolean canAffordBalancer(ServerPlan plan, Inventory inventory, Prices prices) {
+    return prices.newBalancer().isEmpty()
+        || plan.within(request.file().get(NodeGroups.KEY).maxMonthly(), inventory, prices)
+            .shortage()
+            .filter(why -> why.code() == ServerError.MONTHLY_LIMIT_EXCEEDED)
+            .isEmpty();
   }
 
   private ServerPlan plan(
@@ -242,7 +261,10 @@ record FindServerChanges(
         steps,
         ServerPlan.ofMembers(request.file(), inventory, request.removable()),
         new RemovalGate(consent, true, false),
-        mayBeLockedOut ? steps.servers().prepare(true) : List.of(),
+        mayBeLockedOut
+                && (inventory.balancer().isPresent() || !OwnLoadBalancer.isWanted(request.file()))
+            ? steps.servers().prepare(true)
+            : List.of(),
         provided.lockouts(inventory));
   }
 }

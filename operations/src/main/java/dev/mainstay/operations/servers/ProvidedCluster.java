@@ -3,10 +3,12 @@ package dev.mainstay.operations.servers;
 import dev.mainstay.cluster.logins.LoginSource;
 import dev.mainstay.cluster.logins.ReadKeys;
 import dev.mainstay.cluster.nodes.remove.KnownLogins;
+import dev.mainstay.cluster.providers.LoadBalancer;
 import dev.mainstay.cluster.providers.Provider;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.servers.Inventory;
 import dev.mainstay.cluster.servers.Member;
+import dev.mainstay.cluster.servers.OwnLoadBalancer;
 import dev.mainstay.cluster.servers.OwnServers;
 import dev.mainstay.cluster.servers.Prices;
 import dev.mainstay.cluster.servers.ProviderTypes;
@@ -153,6 +155,7 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
       inventory =
           new TakeInventory(file(), provider, hosts, timeout).take(before.inventory(), suspects);
     }
+    inventory = inventory.withBalancer(balancer(inventory, before.inventory()));
     boolean needsPrices =
         !new ServerHealth(file(), inventory).strays().isEmpty()
             && !(inventory.servers().equals(before.inventory().servers())
@@ -162,6 +165,24 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
             inventory,
             needsPrices ? pricesIfAvailable() : before.prices(),
             cluster.clock().millis()));
+  }
+
+  /** A load balancer that the file no longer asks for is followed until it is gone. */
+  private Optional<LoadBalancer> balancer(Inventory now, Inventory before)
+      throws InterruptedException {
+    Optional<LoadBalancer> known = before.balancer().filter(_ -> before.id().equals(now.id()));
+    boolean mayExist =
+        known.isPresent()
+            || Stream.concat(Stream.of(file()), now.stored().stream())
+                .anyMatch(OwnLoadBalancer::isWanted);
+    if (mayExist && !now.id().isEmpty() && now.doubt().isEmpty()) {
+      try {
+        return new OwnLoadBalancer(new OwnServers(provider, file(), now.id())).find();
+      } catch (Failure _) {
+        // A plan repeats the request, and reports the failure.
+      }
+    }
+    return known.map(LoadBalancer::withUnknownHealth);
   }
 
   /** For a caller that only shows them. */

@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.changes.ApplyChanges.Request;
 import dev.mainstay.cluster.changes.ChangeError;
 import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.ingress.PublicAddresses;
 import dev.mainstay.cluster.nodes.gate.Consent;
 import dev.mainstay.cluster.nodes.gate.RemovalGate;
 import dev.mainstay.cluster.plan.Action;
@@ -177,6 +178,8 @@ record ServerChanges(
     }
     List<Problem> warnings = new ArrayList<>(lockouts);
     warnings.addAll(PlannedZones.warnings(file(), inventory, confirmed()));
+    health.unusedBalancer().ifPresent(warnings::add);
+    addressChange().ifPresent(warnings::add);
     for (Departure one : wanted.departures()) {
       one.server()
           .filter(health.strays()::contains)
@@ -228,10 +231,22 @@ record ServerChanges(
     return warnings;
   }
 
+  /** An ordinary plan has its own warning, because it knows the addresses. */
+  private Optional<Problem> addressChange() {
+    ServerPlan plan = confirmed();
+    return inventory.state() == State.RUNNING && !plan.orders().isEmpty()
+        ? PublicAddresses.changeOfServers(
+            inventory.current(file()),
+            plan.orders().stream().map(order -> order.group().node(order.name())).toList(),
+            plan.removals().map(Departure::node).toList())
+        : Optional.empty();
+  }
+
   private Findings findings(ServerPlan shown) {
     return new Findings(
         warnings(),
-        Optional.of(shown.summary(inventory, steps.prices())).filter(_ -> !shown.isEmpty()),
+        Optional.of(shown.summary(inventory, steps.prices()))
+            .filter(_ -> !shown.isEmpty() || steps.prices().newBalancer().isPresent()),
         hasLaterPlan() || obstacle().isPresent());
   }
 

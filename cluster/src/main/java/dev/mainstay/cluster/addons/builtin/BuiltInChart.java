@@ -8,6 +8,7 @@ import dev.mainstay.model.AddressRange;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.model.file.VolumeBackupKeys;
@@ -76,18 +77,12 @@ public record BuiltInChart(Map<String, String> files, String values, String prer
                           spec.domain().endpointName(),
                           "port",
                           ClusterSpec.ENDPOINT_PORT)));
-          // MetalLB then announces the address only from a node that runs Traefik
-          case INGRESS ->
-              Map.of(
-                  "replicas",
-                  replicas,
-                  "service",
-                  Map.of(
-                      "externalTrafficPolicy",
-                      spec.has(BuiltInAddon.LOAD_BALANCER) ? "Local" : "Cluster"));
+          case INGRESS -> IngressValues.of(spec, replicas);
         });
     boolean isPrivileged =
-        addon == BuiltInAddon.LOCAL_STORAGE || addon == BuiltInAddon.LOAD_BALANCER;
+        addon == BuiltInAddon.LOCAL_STORAGE
+            || addon == BuiltInAddon.LOAD_BALANCER
+            || source.ingress().expose().isPresent();
     return new BuiltInChart(
         Map.of(
             "Chart.yaml",
@@ -110,6 +105,9 @@ public record BuiltInChart(Map<String, String> files, String values, String prer
     String objects = resource(addon.word() + "/objects.yaml");
     if (addon == BuiltInAddon.LOCAL_STORAGE && VolumeBackupKeys.of(spec).isPresent()) {
       return objects + resource("local-storage/backups.yaml");
+    }
+    if (addon == BuiltInAddon.INGRESS && IngressSpec.of(spec).https().isPresent()) {
+      return objects + resource("ingress/acme.yaml");
     }
     if (addon != BuiltInAddon.LOAD_BALANCER || !spec.get(FailoverKeys.FAILOVER).isFast()) {
       return objects;

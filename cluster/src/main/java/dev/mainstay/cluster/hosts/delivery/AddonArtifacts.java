@@ -14,6 +14,7 @@ import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import java.util.List;
@@ -54,6 +55,7 @@ public final class AddonArtifacts {
     // The built-in add-ons tolerate the masters' taint if no node is schedulable.
     if (master.isSchedulable()
         || !hasSchedulableNode
+        || IngressSpec.of(spec).isServedBy(master, spec.nodes())
         || spec.addons().stream().anyMatch(AddonArtifacts::mayTolerate)) {
       return true;
     }

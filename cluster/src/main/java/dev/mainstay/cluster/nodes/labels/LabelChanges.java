@@ -6,6 +6,7 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeSpec;
@@ -212,7 +213,10 @@ public final class LabelChanges {
           // the cloud controller sets the location of the new machine
           boolean isLocation =
               CloudNodes.areUsed(spec) && key.matches("(topology|failure-domain)[.].*");
-          if (!NOT_CARRIED.contains(key) && !key.startsWith("beta.kubernetes.io/") && !isLocation) {
+          if (!NOT_CARRIED.contains(key)
+              && !key.equals(IngressSpec.LEAVING)
+              && !key.startsWith("beta.kubernetes.io/")
+              && !isLocation) {
             labels.put(key, value);
           }
         });

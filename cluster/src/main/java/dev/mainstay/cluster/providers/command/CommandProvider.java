@@ -4,6 +4,7 @@ import static dev.mainstay.cluster.providers.JsonApi.items;
 import static dev.mainstay.cluster.providers.JsonApi.text;
 
 import dev.mainstay.cluster.providers.JsonApi;
+import dev.mainstay.cluster.providers.LoadBalancers;
 import dev.mainstay.cluster.providers.Offer;
 import dev.mainstay.cluster.providers.Provider;
 import dev.mainstay.cluster.providers.ProviderError;
@@ -40,15 +41,23 @@ public final class CommandProvider implements Provider {
   @Override
   public List<Offer> offers(MachineSpec machine) throws InterruptedException {
     return items(program.read("offers", machine), "offers").stream()
-        .map(offer ->
-            new Offer(
-                text(offer, "type"),
-                text(offer, "location"),
-                JsonApi.price(offer, "monthly"),
-                text(offer, "currency"),
-                offer.path("available").asBoolean(true),
-                true))
+        .map(CommandProvider::offer)
         .toList();
+  }
+
+  static Offer offer(JsonNode offer) {
+    return new Offer(
+        text(offer, "type"),
+        text(offer, "location"),
+        JsonApi.price(offer, "monthly"),
+        text(offer, "currency"),
+        offer.path("available").asBoolean(true),
+        true);
+  }
+
+  @Override
+  public Optional<LoadBalancers> loadBalancers() {
+    return Optional.of(new CommandLoadBalancers(program));
   }
 
   @Override
@@ -159,7 +168,7 @@ public final class CommandProvider implements Provider {
             .toList();
   }
 
-  private static List<String> phrases(JsonNode list) {
+  static List<String> phrases(JsonNode list) {
     return list.valueStream().map(phrase -> phrase.asString("")).toList();
   }
 

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.cluster.providers.Backoff;
 import dev.mainstay.cluster.providers.JsonApi;
+import dev.mainstay.cluster.providers.LoadBalancers;
 import dev.mainstay.cluster.providers.Offer;
 import dev.mainstay.cluster.providers.Provider;
 import dev.mainstay.cluster.providers.ProviderError;
@@ -98,7 +99,7 @@ public final class HetznerProvider implements Provider {
     return offers;
   }
 
-  private static Optional<BigDecimal> price(JsonNode product, String location) {
+  static Optional<BigDecimal> price(JsonNode product, String location) {
     return product
         .path("prices")
         .valueStream()
@@ -272,6 +273,11 @@ public final class HetznerProvider implements Provider {
   }
 
   @Override
+  public Optional<LoadBalancers> loadBalancers() {
+    return Optional.of(new HetznerLoadBalancers(api, network));
+  }
+
+  @Override
   public List<Resource> resources(String cluster) throws InterruptedException {
     List<Resource> all = new ArrayList<>();
     for (String collection : SharedResources.COLLECTIONS) {
@@ -295,11 +301,11 @@ public final class HetznerProvider implements Provider {
           api.find("GET", "/" + resource.id(), Map.of())
               .orElse(MissingNode.getInstance())
               .path("network");
-      if (!network.path("load_balancers").isEmpty() || anyExists(network.path("servers"))) {
+      if (anyExists(network, "load_balancers") || anyExists(network, "servers")) {
         throw ProviderFailures.refused(
             "other servers or load balancers must first be detached from the " + resource.name());
       }
-      if (network.path("servers").isEmpty()) {
+      if (network.path("servers").isEmpty() && network.path("load_balancers").isEmpty()) {
         api.delete("/" + resource.id());
         return;
       }
@@ -309,9 +315,11 @@ public final class HetznerProvider implements Provider {
     }
   }
 
-  private boolean anyExists(JsonNode serverIds) throws InterruptedException {
-    for (JsonNode id : serverIds) {
-      if (get(id.asString()).filter(server -> !server.hasState("deleting")).isPresent()) {
+  private boolean anyExists(JsonNode network, String collection) throws InterruptedException {
+    for (JsonNode id : network.path(collection)) {
+      if (api.find("GET", "/" + collection + "/" + id.asString(), Map.of())
+          .filter(found -> !text(found, "server/status").equals("deleting"))
+          .isPresent()) {
         return true;
       }
     }
@@ -326,6 +334,7 @@ public final class HetznerProvider implements Provider {
       api.list(collection, collection.equals("images") ? "&type=snapshot" : "").stream()
           .filter(
               one -> !(one.path("auto_delete").asBoolean(false) && one.hasNonNull("assignee_id")))
+          .filter(one -> text(one, "labels/" + ID).isEmpty())
           .forEach(one -> costs.add(describe(collection, one)));
     }
     return costs;

@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The private network, the firewall, the placement groups and the SSH key of one cluster. */
 record SharedResources(HetznerApi api, String cluster, String clusterId) {
   static final List<String> COLLECTIONS =
-      List.of("placement_groups", "ssh_keys", "firewalls", "networks");
+      List.of("load_balancers", "placement_groups", "ssh_keys", "firewalls", "networks");
 
   private static final List<String> EVERYONE = List.of("0.0.0.0/0", "::/0");
   private static final String OURS = "managed by Mainstay";
@@ -49,7 +50,8 @@ record SharedResources(HetznerApi api, String cluster, String clusterId) {
         || !rules(firewalls.getFirst()).equals(rules(JsonMapper.shared().valueToTree(rules)))) {
       changes.add(
           "let the firewall accept SSH and the API from "
-              + (settings.allow().isEmpty() ? "everywhere" : String.join(", ", settings.allow())));
+              + (settings.allow().isEmpty() ? "everywhere" : String.join(", ", settings.allow()))
+              + (settings.publicPorts().isEmpty() ? "" : ", and HTTP and HTTPS from everywhere"));
       if (!isDryRun && firewalls.isEmpty()) {
         create("firewall", "", rules);
       } else if (!isDryRun) {
@@ -78,9 +80,16 @@ record SharedResources(HetznerApi api, String cluster, String clusterId) {
   private static List<Object> desiredRules(SharedSettings settings, List<JsonNode> firewalls) {
     List<Object> rules = new ArrayList<>();
     rules.add(inboundRule("icmp", EVERYONE));
-    for (int port : settings.ports()) {
+    for (int port :
+        Stream.concat(settings.ports().stream(), settings.publicPorts().stream())
+            .distinct()
+            .toList()) {
       Map<String, Object> rule =
-          inboundRule("tcp", settings.allow().isEmpty() ? EVERYONE : settings.allow());
+          inboundRule(
+              "tcp",
+              settings.allow().isEmpty() || !settings.ports().contains(port)
+                  ? EVERYONE
+                  : settings.allow());
       rule.put("port", Integer.toString(port));
       rules.add(rule);
     }
@@ -162,14 +171,13 @@ record SharedResources(HetznerApi api, String cluster, String clusterId) {
                 ProviderFailures.refused("the project has no " + collection + " of this cluster")));
   }
 
-  private List<JsonNode> own(String collection) throws InterruptedException {
+  List<JsonNode> own(String collection) throws InterruptedException {
     return api.ofCluster(collection, cluster).stream()
         .filter(one -> text(one, "labels/" + Provider.ID).equals(clusterId))
         .toList();
   }
 
-  private long create(String kind, String suffix, Map<String, ?> fields)
-      throws InterruptedException {
+  long create(String kind, String suffix, Map<String, ?> fields) throws InterruptedException {
     Map<String, Object> body = new HashMap<>(fields);
     body.put("name", "mainstay-" + cluster + suffix);
     body.put("labels", Map.of(Provider.CLUSTER, cluster, Provider.ID, clusterId));

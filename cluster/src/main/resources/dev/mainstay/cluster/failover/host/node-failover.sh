@@ -1,7 +1,6 @@
 # Starts the node controller, and does its short steps that need this master's keys. The controller itself reads none of them.
-# Needs: clients node upkeep/locks
+# Needs: certificates/agent clients node upkeep/locks
 settings='@SETTINGS@'
-pki=/etc/kubernetes/pki
 fence=/etc/mainstay/fence
 
 run_controller() {
@@ -9,19 +8,6 @@ run_controller() {
   exec /usr/local/lib/mainstay/java/bin/java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms24m -Xmn8m -Xmx384m -XX:MinHeapFreeRatio=20 \
     -XX:MaxHeapFreeRatio=40 -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -XX:ActiveProcessorCount=2 \
     -cp '/usr/local/lib/mainstay/controller/lib/*' dev.mainstay.controller.Main "$settings" "$@"
-}
-# Prints a new key, its client certificate and the cluster's CAs.
-issue_credentials() {
-  work=$(mktemp -d /run/mainstay-credentials.XXXXXX)
-  trap 'rm -rf "$work"' EXIT
-  cd "$work"
-  printf '[req]\ndistinguished_name = name\n[name]\n[client]\nextendedKeyUsage = clientAuth\n' > config
-  export OPENSSL_CONF=$work/config
-  openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:prime256v1 -pkeyopt ec_param_enc:named_curve -out key
-  openssl req -new -key key -subj /CN=mainstay:node-controller -out request
-  openssl x509 -req -in request -CA $pki/ca.crt -CAkey $pki/ca.key -set_serial "0x$(openssl rand -hex 16)" -days 3 \
-    -extfile config -extensions client -out certificate
-  cat key certificate $pki/ca.crt
 }
 install_role() {
   kubectl_here --request-timeout 20s apply --server-side --force-conflicts --field-manager mainstay --validate=false -f - << 'YAML'
@@ -54,7 +40,7 @@ end_back_off() {
 
 case ${1:-} in
   '' | fence) run_controller "$@" ;;
-  credentials) issue_credentials ;;
+  credentials) issue_credentials mainstay:node-controller ;;
   role) install_role ;;
   power-off) power_off "$2" "$3" ;;
   forget-api-server) etcdctl_here del --command-timeout 3s "/registry/masterleases/$2" ;;

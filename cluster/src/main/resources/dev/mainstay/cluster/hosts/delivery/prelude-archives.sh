@@ -7,4 +7,11 @@ remove_archives() {
     rm -rf "${tools%/*}/${name:?}"{,-*}
   done
 }
-remove_node_controller() { remove_archives controller java; }
+# Deletes the Java runtime and its program, unless a service other than $1 needs them.
+remove_unused_runtime() {
+  local service
+  for service in node-failover volume-backup acme; do
+    [ $service = "$1" ] || [ ! -e /etc/mainstay/$service.sh ] || return 0
+  done
+  remove_archives controller java
+}

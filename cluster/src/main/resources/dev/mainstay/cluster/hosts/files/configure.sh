@@ -96,7 +96,8 @@ while read -r mode path data; do
     # The unit needs its script to stop.
     case $path in */mainstay-mtu.service | /etc/mainstay/mtu.sh) systemctl disable -q --now mainstay-mtu.service 2> /dev/null || true ;; esac
     case $path in */mainstay-*-failover.service) systemctl disable -q --now "${path##*/}" && forget_failover ;; esac
-    case $path in */mainstay-node-failover.service) [ -e /etc/mainstay/volume-backup.sh ] || remove_node_controller ;; esac
+    case $path in */mainstay-node-failover.service) remove_unused_runtime node-failover ;; esac
+    case $path in */mainstay-acme.timer) remove_archives lego && remove_unused_runtime acme ;; esac
     case $path in */mainstay-volume-backup.timer) forget_volume_backups ;; esac
     # A service that did not stop cleanly would stay listed as a failed unit.
     case $path in */mainstay-*.service) systemctl reset-failed "${path##*/}" 2> /dev/null || true ;; esac
@@ -162,7 +163,7 @@ fi
 firewall_failed=
 [ ! -f /etc/mainstay/firewall.sh ] || bash /etc/mainstay/firewall.sh load || firewall_failed=yes
 units="containerd.service kubelet.service mainstay-proxy.service mainstay-hosts.service"
-timers='etcd-backup renewal defrag metrics volume-backup' services='repair api-failover node-failover shutdown mtu firewall'
+timers='etcd-backup renewal defrag metrics volume-backup acme' services='repair api-failover node-failover shutdown mtu firewall'
 for unit in $(printf 'mainstay-%s.timer ' $timers; printf 'mainstay-%s.service ' $services apiserver-watch etcd-watch); do
   [ ! -f /etc/systemd/system/$unit ] || units+=" $unit"
 done

@@ -5,7 +5,7 @@
 forget_volume_backups() {
   rm -rf /var/lib/mainstay/restic
   remove_archives restic
-  [ -e /etc/systemd/system/mainstay-node-failover.service ] || remove_node_controller
+  remove_unused_runtime volume-backup
 }
 
 # After remove_failover, this also deletes the Java runtime and the program that both features share.

@@ -181,7 +181,7 @@ final class ReceiveArtifactsIT extends ScriptSandbox {
             grep -c 'try-restart --no-block mainstay-node-failover.service' /run/calls
             tools=/usr/local/lib/mainstay/tools
             source %s
-            remove_node_controller
+            remove_unused_runtime node-failover
             ls /usr/local/lib/mainstay | cut -d- -f1 | uniq
             cut -d' ' -f4 /var/lib/mainstay/installed
             """

@@ -10,15 +10,26 @@
 {{- $name := "traefik" }}
 {{ include "account" $name }}
 {{ include "role" (dict "root" . "kind" "ClusterRole" "name" "mainstay:traefik" "account" $name "rules" (include "rules" .)) }}
+{{- $exposed := .Values.exposed }}
+{{- $balancer := ($exposed).balancer }}
+{{- if not $exposed }}
 {{ include "budget" (dict "root" . "name" $name) }}
+{{- else if or .Values.replicas .Values.nodeSelector }}
+{{- fail "with `expose`, Traefik runs on each selected node: remove the values replicas and nodeSelector, and use addons.ingress.nodeSelector" }}
+{{- end }}
 ---
 apiVersion: apps/v1
-kind: Deployment
+kind: {{ if $exposed }}DaemonSet{{ else }}Deployment{{ end }}
 metadata:
   name: {{ $name }}
 spec:
+  {{- if $exposed }}
+  # A load balancer must see that one node is healthy before the next one restarts.
+  minReadySeconds: {{ if $balancer }}10{{ else }}0{{ end }}
+  {{- else }}
   replicas: {{ .Values.replicas }}
   strategy: {rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
+  {{- end }}
   selector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
   template:
     metadata:
@@ -26,6 +37,13 @@ spec:
     spec:
       serviceAccountName: {{ $name }}
       {{- include "placement" (dict "root" . "name" $name) | nindent 6 }}
+      {{- with $exposed }}
+      nodeSelector: {{ toJson .nodeSelector }}
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms: [{matchExpressions: [{key: {{ .leaving }}, operator: DoesNotExist}]}]
+      {{- end }}
       # A Gateway's listener must have the port of an entry point, so Traefik listens on 80 and 443 itself.
       securityContext:
         sysctls: [{name: net.ipv4.ip_unprivileged_port_start, value: "0"}]
@@ -39,21 +57,37 @@ spec:
             {{- range list "web" "websecure" }}
             - --entryPoints.{{ . }}.asDefault=true
             # MetalLB and kube-proxy use a terminating pod until it has failed three readiness probes. It must keep serving for longer than that.
-            - --entryPoints.{{ . }}.transport.lifeCycle.requestAcceptGraceTimeout=10s
+            - --entryPoints.{{ . }}.transport.lifeCycle.requestAcceptGraceTimeout={{ if $balancer }}15s{{ else }}10s{{ end }}
+            {{- end }}
+            {{- if $balancer }}
+            # A load balancer may also send the header with its health checks.
+            {{- range list "web" "websecure" "traefik" }}
+            - --entryPoints.{{ . }}.proxyProtocol.trustedIPs={{ join "," $balancer.sources }}
+            {{- end }}
             {{- end }}
             - --entryPoints.traefik.address=:8080
             - --ping=true
             - --global.checkNewVersion=false
             - --global.sendAnonymousUsage=false
             - --providers.providersThrottleDuration=200ms
+            {{- if $balancer }}
+            - --providers.kubernetesIngress.ingressEndpoint.ip={{ $balancer.address }}
+            - --providers.kubernetesGateway.statusAddress.ip={{ $balancer.address }}
+            {{- else }}
             - --providers.kubernetesIngress.ingressEndpoint.publishedService={{ .Release.Namespace }}/{{ $name }}
             - --providers.kubernetesGateway.statusAddress.service.namespace={{ .Release.Namespace }}
             - --providers.kubernetesGateway.statusAddress.service.name={{ $name }}
+            {{- end }}
             - --providers.kubernetesCRD=true
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
-          ports: [{name: web, containerPort: 80}, {name: websecure, containerPort: 443}]
+          ports:
+            - {name: web, containerPort: 80{{ if $exposed }}, hostPort: 80{{ end }}}
+            - {name: websecure, containerPort: 443{{ if $exposed }}, hostPort: 443{{ end }}}
+            {{- with $balancer }}
+            - {name: health, containerPort: 8080, hostPort: {{ .healthPort }}}
+            {{- end }}
           resources: {{ toJson .Values.resources }}
           volumeMounts: [{name: tmp, mountPath: /tmp}]
           # Traefik stops watching endpoints at SIGTERM. In a drain, it must first see that the node's other pods were evicted.
@@ -103,3 +137,12 @@ spec:
   gatewayClassName: {{ $name }}
   listeners:
     - {name: web, protocol: HTTP, port: 80, allowedRoutes: {namespaces: {from: All}}}
+    # Each domain has its own listener, so that a missing certificate affects no other domain.
+    {{- range (.Values.acme).domains }}
+    - name: {{ quote . }}
+      protocol: HTTPS
+      port: 443
+      hostname: {{ quote . }}
+      tls: {certificateRefs: [{name: tls-{{ . }}}]}
+      allowedRoutes: {namespaces: {from: All}}
+    {{- end }}

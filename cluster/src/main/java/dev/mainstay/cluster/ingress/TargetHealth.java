@@ -1,0 +1,69 @@
+package dev.mainstay.cluster.ingress;
+
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
+import dev.mainstay.cluster.providers.LoadBalancer;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.IngressSpec;
+import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.provider.NodeGroup;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Reports the nodes that should serve the ingress and do not. It is pure. */
+record TargetHealth(ClusterSpec spec, Predicate<NodeSpec> isReady, TraefikPods pods) {
+  List<Problem> problems() {
+    return IngressSpec.of(spec).servingAmong(spec.nodes()).stream()
+        .flatMap(node -> problem(node).stream())
+        .toList();
+  }
+
+  private Optional<Problem> problem(NodeSpec node) {
+    if (!isReady.test(node)) {
+      return warning(node, "its Node is not Ready", Message.from("Repair or replace the node."));
+    }
+    Optional<String> pod = pods.problem(spec.kubernetesName(node).value());
+    if (pod.isPresent()) {
+      return warning(
+          node,
+          pod.get(),
+          Message.of(
+              "Inspect it with `kubectl -n traefik describe pods`, or run %s.", mainstay("apply")));
+    }
+    String server = NodeGroup.serverId(node);
+    Optional<LoadBalancer> balancer =
+        spec.get(LoadBalancer.KEY)
+            .filter(_ ->
+                IngressSpec.of(spec).isExposedBy(IngressSpec.Exposure.PROVIDER)
+                    && !server.isEmpty());
+    return balancer.flatMap(found ->
+        switch (found.targets().getOrDefault(server, "missing")) {
+          case "missing" ->
+              warning(
+                  node,
+                  "it is not a target of the load balancer",
+                  Message.of("Run %s.", mainstay("apply")));
+          case "unhealthy" ->
+              warning(
+                  node,
+                  "the health check of the load balancer fails, although Traefik is ready",
+                  Message.of(
+                      "Allow the TCP ports 80, 443 and %s from %s in the firewall of the host. A"
+                          + " new node needs a few seconds.",
+                      IngressSpec.HEALTH_PORT, String.join(", ", found.sources())));
+          default -> Optional.empty();
+        });
+  }
+
+  private static Optional<Problem> warning(NodeSpec node, String why, Message advice) {
+    return Optional.of(
+        Problem.warning(
+            IngressError.INGRESS_TARGET_UNHEALTHY,
+            node.name().value(),
+            "does not serve the ingress, because " + why,
+            advice));
+  }
+}

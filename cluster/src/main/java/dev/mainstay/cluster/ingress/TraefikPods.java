@@ -1,0 +1,40 @@
+package dev.mainstay.cluster.ingress;
+
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** The pods of the ingress. */
+record TraefikPods(JsonNode list) {
+  static final ApiRequest QUERY =
+      ApiRequest.get("/api/v1/namespaces/traefik/pods")
+          .with("labelSelector", "app.kubernetes.io/name=traefik");
+
+  Stream<JsonNode> on(String node) {
+    return list.path("items")
+        .valueStream()
+        .filter(pod -> Fields.text(pod, "/spec/nodeName").equals(node));
+  }
+
+  /** Why Traefik does not serve on {@code node}; empty if it is ready. */
+  Optional<String> problem(String node) {
+    if (on(node)
+        .anyMatch(pod -> Fields.text(Fields.condition(pod, "Ready"), "/status").equals("True"))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        on(node)
+            .findFirst()
+            .map(pod -> "its Traefik pod is not ready" + reason(pod))
+            .orElse(
+                "it has no Traefik pod, for example because of a taint, or because another pod has"
+                    + " port 80 or 443"));
+  }
+
+  private static String reason(JsonNode pod) {
+    String reason = Fields.text(pod, "/status/containerStatuses/0/state/waiting/reason");
+    return reason.isEmpty() ? "" : " (" + reason + ")";
+  }
+}

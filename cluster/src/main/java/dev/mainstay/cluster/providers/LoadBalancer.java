@@ -1,0 +1,53 @@
+package dev.mainstay.cluster.providers;
+
+import dev.mainstay.model.Address;
+import dev.mainstay.model.Cidr;
+import dev.mainstay.model.Setting;
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The load balancer of a cluster, as its provider reports it.
+ *
+ * @param monthly the list price without tax
+ * @param addresses its public IP addresses
+ * @param sources the addresses or networks from which it connects to the nodes
+ * @param targets {@code healthy}, {@code unhealthy} or any other word, by the ID of the server
+ * @param isComplete whether it has all listeners and networks of its order
+ */
+public record LoadBalancer(
+    String id,
+    Optional<BigDecimal> monthly,
+    List<String> addresses,
+    List<String> sources,
+    Map<String, String> targets,
+    boolean isComplete) {
+  /** No file can set it. It is empty if the load balancer does not exist, or is not known. */
+  public static final Setting<Optional<LoadBalancer>> KEY =
+      Setting.of("load balancer", Optional.empty());
+
+  /** Rejects anything but addresses, because the sources may name any client's address. */
+  public LoadBalancer {
+    addresses = addresses.stream().sorted().toList();
+    sources = sources.stream().sorted().toList();
+    targets = Map.copyOf(targets);
+    if (!addresses.stream().allMatch(text -> Address.parse(text).isPresent())
+        || !sources.stream()
+            .allMatch(text ->
+                Address.parse(text).isPresent()
+                    || (Cidr.parse(text).isPresent() && !text.endsWith("/0")))) {
+      throw ProviderFailures.unavailable("its load balancer has invalid addresses or sources");
+    }
+    isComplete = isComplete && !addresses.isEmpty() && !sources.isEmpty();
+  }
+
+  /** What still holds while the provider does not respond. */
+  public LoadBalancer withUnknownHealth() {
+    Map<String, String> unknown = new HashMap<>(targets);
+    unknown.replaceAll((_, _) -> "unknown");
+    return new LoadBalancer(id, monthly, addresses, sources, unknown, isComplete);
+  }
+}

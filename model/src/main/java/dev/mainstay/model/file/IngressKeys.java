@@ -1,0 +1,202 @@
+package dev.mainstay.model.file;
+
+import static dev.mainstay.model.file.Key.key;
+import static dev.mainstay.model.file.Key.section;
+
+import dev.mainstay.model.AddonSpec;
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.IngressSpec;
+import dev.mainstay.model.IngressSpec.Exposure;
+import dev.mainstay.model.IngressSpec.Https;
+import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.provider.NodeGroups;
+import dev.mainstay.model.yaml.YamlFile;
+import dev.mainstay.model.yaml.YamlFile.Value;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Declares and reads the keys that only the built-in add-on {@code ingress} has. */
+record IngressKeys(YamlFile yaml, Fields fields) {
+  /** Each domain needs one of the 64 listeners of a Gateway. */
+  private static final int MAX_DOMAINS = 50;
+
+  /** The name of a domain's Secret has a prefix, and at most 253 characters. */
+  private static final Pattern DOMAIN =
+      Pattern.compile(
+          "(?=.{1,240}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\\.)+[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
+
+  private static final String HTTPS_EXAMPLE = "email: ops@example.com, domains: [shop.example.com]";
+
+  private static final List<Key<Https>> HTTPS =
+      List.of(
+          key(
+                  "email",
+                  Type.matching("email address", "^[A-Za-z0-9._+-]+@[A-Za-z0-9.-]+$"),
+                  "The contact of the ACME account. By setting it, you accept the terms of service"
+                      + " of the ACME server.")
+              .required()
+              .example(https(""))
+              .onChange("An existing account keeps its contact.")
+              .storedAs(Https::email),
+          key(
+                  "domains",
+                  Type.listOf("list of DNS names", Type.STRING),
+                  "At most "
+                      + MAX_DOMAINS
+                      + " names, without wildcards. Each gets its own certificate.")
+              .required()
+              .example(https(""))
+              .onChange(
+                  "A new name gets a certificate. The Secret of a removed name is kept, but is no"
+                      + " longer used or renewed.")
+              .storedAs(Https::domains),
+          key(
+                  "server",
+                  Type.matching("HTTPS URL", "^https://"),
+                  "The directory of the ACME server.")
+              .byDefault(Https.LETS_ENCRYPT)
+              .example(https(", server: \"https://acme.example.com/directory\""))
+              .onChange("All certificates are replaced with ones from the new server.")
+              .storedAs(https -> https.server().toString()),
+          key(
+                  "ca",
+                  Type.PATH,
+                  "A PEM file with the CA certificate that signed the TLS certificate of the ACME"
+                      + " server.")
+              .defaultRule("The CAs that the operating system of the masters trusts.")
+              .example(https(", ca: acme-ca.pem"))
+              .notStored());
+
+  static final List<Key<AddonSpec>> KEYS =
+      List.of(
+          key(
+                  "expose",
+                  Type.choice(List.of("nodes", "provider")),
+                  "Gives `ingress` a [public address](../tasks/publish.md). With `nodes`, the nodes"
+                      + " serve ports 80 and 443 themselves. With `provider`, a load balancer at"
+                      + " the provider forwards to them.")
+              .defaultRule("Only the Service `traefik` exposes the ingress.")
+              .example("addons:\n  ingress: {expose: nodes}")
+              .onChange(
+                  "Traefik restarts, and DNS needs other addresses. Only `destroy` deletes a load"
+                      + " balancer.")
+              .storedAs(addon -> IngressSpec.of(addon).expose().map(Exposure::word)),
+          key(
+                  "nodeSelector",
+                  Type.mapOf("mapping of labels to values", Type.STRING),
+                  "With `expose`, only the nodes that have these labels in the cluster file serve"
+                      + " the ingress, even if they are tainted.")
+              .defaultRule("All nodes without taints, or the masters if there are none.")
+              .example(
+                  "pools:\n"
+                      + "  edge: {labels: {ingress: public}}\n"
+                      + "workers:\n"
+                      + "  edge1: {address: 192.0.2.31, pool: edge}\n"
+                      + "addons:\n"
+                      + "  ingress: {expose: nodes, nodeSelector: {ingress: public}}")
+              .onChange("Traefik starts on the selected nodes, and stops on the others.")
+              .storedAs(addon -> IngressSpec.of(addon).nodeSelector()),
+          section(
+                  "https",
+                  "[Certificates](../tasks/publish.md#turn-on-https) for `ingress`, which the"
+                      + " masters order and renew.")
+              .example(https("")).containing(addon -> IngressSpec.of(addon).https(), HTTPS));
+
+  private static String https(String more) {
+    return "addons:\n  ingress:\n    https: {" + HTTPS_EXAMPLE + more + "}";
+  }
+
+  IngressSpec read(Section entries) {
+    IngressSpec ingress =
+        new IngressSpec(
+            entries.text("expose").map(word -> Exposure.valueOf(word.toUpperCase(Locale.ROOT))),
+            entries.named("nodeSelector", (_, value) -> yaml.text(value).orElse("")),
+            entries.get("https").flatMap(value -> https(value, entries.section("https"))));
+    if (entries.has("nodeSelector") && !entries.has("expose")) {
+      entries.error(
+          ClusterFileError.ADDON_KEY_MISPLACED,
+          "nodeSelector",
+          "this key needs `expose`",
+          "Set `expose`, or move the key into `values`.");
+    }
+    return ingress;
+  }
+
+  /** Reports an error if the public addresses would reach no node. */
+  static void checkNodes(ClusterSpec spec, YamlFile yaml, Section top) {
+    IngressSpec ingress = IngressSpec.of(spec);
+    List<NodeSpec> serving = ingress.servingAmong(spec.nodes());
+    Optional<Value> addon =
+        top.get("addons")
+            .flatMap(addons -> yaml.entry(addons, "ingress"))
+            .or(() -> top.get("addons"));
+    if (ingress.expose().isPresent() && serving.isEmpty()) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          addon.orElseThrow(),
+          "no node has the labels of `nodeSelector` in the cluster file",
+          "Add them to the `labels` of a node, a group or a pool.");
+    } else if (ingress.isExposedBy(Exposure.PROVIDER)
+        && serving.stream().noneMatch(node -> NodeGroups.isInGroup(spec, node.name()))) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          addon.orElseThrow(),
+          "a load balancer forwards only to servers that Mainstay creates, but none of them serves"
+              + " the ingress",
+          "Add a `provider` and a group of nodes with a count, or use `expose: nodes`.");
+    }
+  }
+
+  private Optional<Https> https(Value mapping, Section https) {
+    Optional<String> email =
+        fields
+            .required(mapping, https, "email", "ops@example.com")
+            .flatMap(_ -> https.text("email"));
+    List<String> domains =
+        fields
+            .required(mapping, https, "domains", "[shop.example.com]")
+            .map(this::domains)
+            .orElse(List.of());
+    URI server =
+        https
+            .get("server")
+            .flatMap(value -> fields.url(value, "https", Https.LETS_ENCRYPT))
+            .orElse(URI.create(Https.LETS_ENCRYPT));
+    Optional<Path> ca = https.get("ca").flatMap(fields::file);
+    return email.map(contact -> new Https(contact, domains, server, ca));
+  }
+
+  private List<String> domains(Value list) {
+    List<Value> items = fields.oneOrMore(list);
+    if (items.isEmpty() || items.size() > MAX_DOMAINS) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          list,
+          "must have between 1 and " + MAX_DOMAINS + " names",
+          "For more names, install cert-manager.");
+    }
+    return items.stream().flatMap(item -> domain(item).stream()).distinct().toList();
+  }
+
+  private Optional<String> domain(Value item) {
+    Optional<String> name =
+        yaml.text(item).map(text -> text.toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""));
+    if (name.isPresent() && !DOMAIN.matcher(name.get()).matches()) {
+      yaml.error(
+          ClusterFileError.INVALID_NAME,
+          item,
+          "\"" + name.get() + "\" is not a DNS name",
+          name.get().startsWith("*")
+              ? "A wildcard needs a DNS challenge. List each name, or install cert-manager."
+              : "Write a name such as shop.example.com, without a scheme or a port. Write other"
+                  + " letters than ASCII in Punycode.");
+      return Optional.empty();
+    }
+    return name;
+  }
+}
