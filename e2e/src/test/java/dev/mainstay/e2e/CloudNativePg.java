@@ -19,7 +19,8 @@ final class CloudNativePg {
   private static final String VERSION = "1.31.0";
   private static final CachedImage OPERATOR =
       new CachedImage(
-          "example.test/cloudnative-pg:" + VERSION, Postgres.SOURCES.resolve("operator-image.sh"));
+          "example.test/cloudnative-pg:" + VERSION,
+          Postgres.IMAGE_SCRIPTS.resolve("operator-image.sh"));
 
   private static final String ON_MASTERS =
       """

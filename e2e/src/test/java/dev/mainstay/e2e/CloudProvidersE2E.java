@@ -11,7 +11,6 @@ import dev.mainstay.e2e.providers.HetznerStandIn;
 import dev.mainstay.e2e.providers.Machines;
 import dev.mainstay.e2e.providers.ProxmoxStandIn;
 import dev.mainstay.e2e.providers.StandIn;
-import dev.mainstay.model.Address;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
 import dev.mainstay.playground.HostOptions;
@@ -29,15 +28,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Hetzner and Proxmox, with stand-ins whose servers are playground hosts. */
-final class CloudProvidersE2E implements Machines {
+final class CloudProvidersE2E {
   private static final String NAME = "rented";
 
   private final Cluster cluster = new Cluster(NAME, Program.here());
   private final PlaygroundProvider playground =
       new PlaygroundProvider(PlaygroundHome.ofUser(System.getenv()), NAME);
+  private final Machines machines = new PlaygroundMachines(cluster, playground);
   private String subnet = "";
   @TempDir Path directory;
 
@@ -59,44 +58,9 @@ final class CloudProvidersE2E implements Machines {
     cluster.down();
   }
 
-  @Override
-  public String boot(String name, String userData, String address) throws IOException {
-    playground.handle(
-        JsonMapper.shared()
-            .valueToTree(
-                Map.of(
-                    "operation",
-                    "create",
-                    "name",
-                    name,
-                    "image",
-                    "debian-12",
-                    "userData",
-                    userData)));
-    if (!address.isEmpty()) {
-      cluster.playground.start(host(name));
-      cluster.playground.move(Map.of(host(name), new Address(address)), false);
-    }
-    return cluster.playground.host(host(name)).address().value();
-  }
-
-  @Override
-  public void stop(String name) {
-    cluster.playground.stop(host(name));
-  }
-
-  @Override
-  public void delete(String name) {
-    cluster.playground.remove(host(name));
-  }
-
-  private static NodeName host(String name) {
-    return new NodeName(name.split("\\.", 2)[0]);
-  }
-
   @Test
   void proxmoxReplacesAWorkerRebuildsAMasterAndAResetDeletesNoServer() throws Exception {
-    try (ProxmoxStandIn account = new ProxmoxStandIn(this)) {
+    try (ProxmoxStandIn account = new ProxmoxStandIn(machines)) {
       PrivateCa ca = PrivateCa.create(directory, "127.0.0.1");
       account.moveTo(ca.listen());
       Path file = directory.resolve("cluster.yaml");
@@ -185,7 +149,7 @@ final class CloudProvidersE2E implements Machines {
 
   @Test
   void theCasOfTheMachineDecideWhoGetsTheToken() throws Exception {
-    try (HetznerStandIn account = new HetznerStandIn(this)) {
+    try (HetznerStandIn account = new HetznerStandIn(machines)) {
       PrivateCa ca = PrivateCa.create(directory, "127.0.0.1");
       account.moveTo(ca.listen());
       String[] init = {
@@ -208,7 +172,7 @@ final class CloudProvidersE2E implements Machines {
 
   @Test
   void theGuideCreatesAndDestroysAClusterAtHetznerOnPostgres() throws Exception {
-    try (HetznerStandIn account = new HetznerStandIn(this);
+    try (HetznerStandIn account = new HetznerStandIn(machines);
         ServerProcess server =
             ServerProcess.startOnPostgres(
                 cluster.program, directory, "--allow-provider", account.url());
@@ -222,7 +186,7 @@ final class CloudProvidersE2E implements Machines {
       page.locator("[name=provider]").selectOption("command");
       page.locator("[name=settings]").fill("path=/bin/true");
       button(page, "Show the plan").click();
-      page.getByText("the server may not use /bin/true").waitFor();
+      page.getByText("the console may not use /bin/true").waitFor();
       page.locator("[name=provider]").selectOption("hetzner");
       page.locator("[name=settings]")
           .fill("url=%s\nnetwork=%s0/24".formatted(account.url(), subnet));

@@ -5,10 +5,11 @@ import java.util.function.Supplier;
 
 /** A PostgreSQL server in the namespace {@code default}. It accepts logins without a password. */
 final class Postgres {
-  static final Path SOURCES =
+  private static final Path SOURCES =
       Path.of("src/test/resources/dev/mainstay/e2e/postgres").toAbsolutePath();
+  static final Path IMAGE_SCRIPTS = Path.of("../examples/shop/playground").toAbsolutePath();
   static final CachedImage IMAGE =
-      new CachedImage("example.test/postgresql:15", SOURCES.resolve("image.sh"));
+      new CachedImage("example.test/postgresql:15", IMAGE_SCRIPTS.resolve("postgres-image.sh"));
   static final String POD = "postgres-0";
   static final String CLAIM = "data-" + POD;
 

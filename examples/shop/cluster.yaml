@@ -1,0 +1,43 @@
+# A shop that survives the loss of any server. The tutorial is docs/tutorial.md.
+name: shop
+kubernetes: 1.36.8
+
+provider:
+  hetzner: {token: {env: HCLOUD_TOKEN}}
+  machine: {type: cpx22, locations: [fsn1, nbg1, hel1], image: debian-12}
+  maxMonthly: 200
+masters: 3
+workers: {w: {count: 3}}
+
+autopilot:
+  replace: {after: 5m, perDay: 2}
+
+etcd:
+  backup:
+    every: 1h
+    recipient: YOUR-PUBLIC-KEY # age-keygen -o etcd.key
+    s3:
+      url: https://s3.example.com/shop-etcd
+      accessKey: {env: ETCD_S3_KEY}
+      secretKey: {env: ETCD_S3_SECRET}
+volumes:
+  backup:
+    every: 1h
+    password: {env: VOLUMES_PASSWORD}
+    s3:
+      url: https://s3.example.com/shop-volumes
+      accessKey: {env: VOLUMES_S3_KEY}
+      secretKey: {env: VOLUMES_S3_SECRET}
+
+addons:
+  local-storage: {}
+  ingress:
+    expose: provider
+    https: {email: ops@example.com, domains: [shop.example.com]}
+  cnpg:
+    namespace: cnpg-system
+    manifests: {url: "https://raw.githubusercontent.com/cloudnative-pg/cloudnative-pg/v1.31.0/releases/cnpg-1.31.0.yaml", sha256: 8c21ba315125dc9b32f7c7e91dd25afd417b13865d5d4b1fd924b3387a404520}
+  shop:
+    namespace: shop
+    manifests: [database.yaml, shop.yaml]
+    images: [shop.tar]
