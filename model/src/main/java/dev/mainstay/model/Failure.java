@@ -104,6 +104,16 @@ public sealed class Failure extends RuntimeException implements Reportable {
       super(code, host, what, advice, 1, false);
     }
 
+    private Failed(Failed original) {
+      super(
+          original.code(), original.host(), ((Failure) original).what, original.remedy(), 1, true);
+    }
+
+    /** The same failure of an attempt that has changed nothing, so it is safe to repeat. */
+    public Failed asRetryable() {
+      return new Failed(this);
+    }
+
     @Deprecated
     public Failed(String message, String advice) {
       this(GeneralError.UNSPECIFIED, message, advice);

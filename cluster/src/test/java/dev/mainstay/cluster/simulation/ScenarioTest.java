@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.autopilot.policy.Decide;
 import dev.mainstay.cluster.autopilot.replacement.Replacements;
 import dev.mainstay.cluster.simulation.SimulatedPods.Kind;
 import dev.mainstay.controller.api.Event;
@@ -15,10 +16,13 @@ import dev.mainstay.controller.report.Work;
 import dev.mainstay.controller.verdict.State;
 import dev.mainstay.controller.verdict.Taints;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.ReplacementSpec;
+import dev.mainstay.model.autopilot.Change;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -404,5 +408,22 @@ final class ScenarioTest {
     pass(180);
     assertThat(world.fenced).containsExactly("m1");
     assertThat(world.members).contains("s1");
+  }
+
+  @Test
+  void maintenanceIsTriedAgainAfterAFailureThatHasChangedNothing() throws InterruptedException {
+    use(3, 1, 0, 1, true);
+    Instant start =
+        Stream.iterate(world.time.instant(), time -> time.plusSeconds(60))
+            .flatMap(time -> World.WINDOW.openSince(time).stream())
+            .findFirst()
+            .orElseThrow();
+    Logbook failed =
+        Logbook.NONE
+            .start(List.of(Change.updateOs(new NodeName("w1"))), start.minusSeconds(14 * 60))
+            .failHarmlessly("no mirror");
+    SimulatedObservations seen = new SimulatedObservations(world, world.wired);
+    assertThat(Decide.next(seen.spec(), failed, seen, start.plusSeconds(59)).changes()).isEmpty();
+    assertThat(Decide.next(seen.spec(), failed, seen, start.plusSeconds(60)).changes()).hasSize(1);
   }
 }

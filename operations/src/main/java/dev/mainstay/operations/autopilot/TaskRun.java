@@ -204,12 +204,26 @@ final class TaskRun {
       String why = suspension.orElseThrow();
       observer.note(Message.of("Autopilot has postponed the remaining steps, because %s.", why));
       update(logbook -> logbook.postpone(why, isHalfUpgraded));
+    } else if (hasStarted
+        && !isInterrupted()
+        && hasChangedNothing(plans.task(), plans.applied().logbook(), result.firstFailure())) {
+      update(logbook -> logbook.failHarmlessly(failure.orElse("its run has failed")));
     } else if (hasStarted && !isInterrupted()) {
       String why = failure.orElse("its run has failed");
       boolean isHarmless =
           Change.find(plans.task().changes(), Kind.UPGRADE).isPresent() && !isHalfUpgraded;
       update(logbook -> isHarmless ? logbook.failMaintenance(why) : logbook.fail(why, isRepair()));
     }
+  }
+
+  /**
+   * Whether an update has failed before it touched its node. A resumed update may have left the
+   * node drained, and a lost connection proves nothing.
+   */
+  static boolean hasChangedNothing(Task task, Logbook before, Optional<Failure> failure) {
+    return before.pending().isEmpty()
+        && Change.find(task.changes(), Kind.UPDATE_OS).isPresent()
+        && failure.filter(one -> one instanceof Failure.Failed && one.isRetryable()).isPresent();
   }
 
   private boolean isInterrupted() throws InterruptedException {

@@ -9,7 +9,8 @@ import java.util.Locale;
  * One action of autopilot.
  *
  * @param at when it first started
- * @param attempts how often it has started without finishing
+ * @param attempts how often it has started without finishing. A failed action has none, unless it
+ *     has changed nothing and is tried again
  * @param detail why it failed, was canceled or is waiting; otherwise empty
  */
 public record Entry(

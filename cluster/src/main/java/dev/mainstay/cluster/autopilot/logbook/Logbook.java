@@ -41,6 +41,9 @@ public record Logbook(
   /** How often one action may start. A replacement is then tried every 30 minutes. */
   public static final int ATTEMPTS = 3;
 
+  /** The wait after a failure that has changed nothing. */
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(15);
+
   /** For each kind of action, so that frequent ones do not displace a replacement. */
   private static final int KEPT = 120;
 
@@ -237,6 +240,23 @@ public record Logbook(
     return withLast(entries.getLast().with(Outcome.FAILED, why), Halt.MAINTENANCE);
   }
 
+  /** Records failed maintenance that has changed nothing. It is decided again after a delay. */
+  public Logbook failHarmlessly(String why) {
+    Entry entry = entries.getLast();
+    return withLast(new Entry(entry.at(), entry.changes(), Outcome.FAILED, 1, why), halt);
+  }
+
+  /** Whether maintenance still waits after {@link #failHarmlessly}. */
+  public boolean delaysMaintenance(Instant now) {
+    return harmlessFailure()
+        .filter(entry -> now.isBefore(entry.at().plus(RETRY_DELAY)))
+        .isPresent();
+  }
+
+  private Optional<Entry> harmlessFailure() {
+    return last(Outcome.FAILED).filter(entry -> entry.attempts() > 0);
+  }
+
   /**
    * Whether {@code changes} add repairs to an unfinished upgrade, or such a run was interrupted.
    * The upgrade itself waits then.
@@ -268,7 +288,9 @@ public record Logbook(
     }
     return last(Outcome.FAILED)
         .filter(_ -> halt == Halt.ALL)
-        .map(failed -> withLast(failed.with(Outcome.UNFINISHED, ""), Halt.NONE))
+        .map(failed -> failed.with(Outcome.UNFINISHED, ""))
+        .or(() -> harmlessFailure().map(failed -> failed.with(Outcome.FAILED, failed.detail())))
+        .map(entry -> withLast(entry, Halt.NONE))
         .orElseGet(() -> new Logbook(sequence, applied, entries, retired, updated, Halt.NONE));
   }
 
@@ -289,6 +311,7 @@ public record Logbook(
   public Logbook takenOver() {
     return unfinished()
         .or(() -> last(Outcome.FAILED).filter(_ -> halt == Halt.ALL))
+        .or(this::harmlessFailure)
         .map(entry -> withLast(entry.with(Outcome.CANCELED, entry.detail()), halt))
         .orElse(this);
   }
@@ -316,7 +339,7 @@ public record Logbook(
             Message.of("Fix the cause, then run %s.", mainstay("autopilot resume"))));
   }
 
-  /** The warning for an action that is running or will resume. */
+  /** The warning for an action that is running, will resume or will be tried again. */
   public Optional<Problem> progress() {
     return unfinished()
         .filter(_ -> !pending().isEmpty())
@@ -330,7 +353,17 @@ public record Logbook(
                         entry.detail().isEmpty() ? "" : ": " + entry.detail()),
                 Message.of(
                     "Let autopilot continue. To finish it yourself, run %s and then %s.",
-                    mainstay("autopilot update-file"), mainstay("apply"))));
+                    mainstay("autopilot update-file"), mainstay("apply"))))
+        .or(() -> harmlessFailure().map(Logbook::retryWarning));
+  }
+
+  private static Problem retryWarning(Entry entry) {
+    return Problem.warning(
+        LogbookError.AUTOPILOT_UNFINISHED,
+        "autopilot",
+        "could not %s, and will try again: %s"
+            .formatted(Change.describe(entry.changes()), entry.detail()),
+        "No package was changed. If this warning stays, fix the cause that it names.");
   }
 
   public Logbook numbered(long other) {

@@ -244,6 +244,10 @@ public final class Decide {
     if (window().isEmpty()) {
       return List.of();
     }
+    if (logbook.delaysMaintenance(now)) {
+      logbook.progress().ifPresent(alerts::add);
+      return List.of();
+    }
     AutopilotSpec.Maintenance wanted = allowed.maintenance().orElseThrow();
     KubernetesVersion newest = wanted.patchesKubernetes() ? seen.newestPatch() : spec.kubernetes();
     Function<NodeName, Instant> updated =

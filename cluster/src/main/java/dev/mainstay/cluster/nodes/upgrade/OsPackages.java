@@ -38,17 +38,25 @@ public record OsPackages(RemoteScripts remote, NodeSpec node) {
     return output.stdout().lines().noneMatch("interrupted"::equals);
   }
 
-  /** Refreshes the package lists, and returns whether updates or a reboot are pending. */
+  /**
+   * Refreshes the package lists, and returns whether updates or a reboot are pending.
+   *
+   * @throws Failure.Failed that is retryable, because no package has changed
+   */
   boolean needMaintenance(Progress progress) throws InterruptedException {
     progress.at("refreshing the package lists");
-    return !remote
-        .run(
-            node,
-            "checking for operating system updates",
-            "nodes/upgrade/find-os-updates",
-            List.of(),
-            REFRESHING)
-        .isBlank();
+    try {
+      return !remote
+          .run(
+              node,
+              "checking for operating system updates",
+              "nodes/upgrade/find-os-updates",
+              List.of(),
+              REFRESHING)
+          .isBlank();
+    } catch (Failure.Failed failed) {
+      throw failed.asRetryable();
+    }
   }
 
   /** Installs the pending updates, and returns whether the host needs a reboot. */

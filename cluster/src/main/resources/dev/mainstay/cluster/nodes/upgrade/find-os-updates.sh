@@ -3,6 +3,6 @@
 one_at_a_time
 [ ! -e $package_log ] || mv -f $package_log $package_log.1
 select_package_manager
-"${manager}_refresh"
+quote_output=first_error "${manager}_refresh"
 "${manager}_pending"
 ! wants_reboot || echo reboot

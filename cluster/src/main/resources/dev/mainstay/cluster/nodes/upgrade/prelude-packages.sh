@@ -42,8 +42,11 @@ run_package_command() {
     sleep 1
   done
   { echo "$(date -u +%FT%TZ) ${*:2}"; cat $package_output; } >> $package_log
-  [[ $status =~ ^($1)$ ]] || fail os-update-failed "$2 exited with status $status:"$'\n'"$(tail -n 8 $package_output | cut -c1-300)"
+  [[ $status =~ ^($1)$ ]] || fail os-update-failed "$2 exited with status $status:$("${quote_output:-last_lines}")"
 }
+last_lines() { echo; tail -n 8 $package_output | cut -c1-300; }
+# A failed refresh repeats its cause for each repository.
+first_error() { echo " $({ grep -m 1 -E '^(E:|Error:|Error message:)' $package_output || tail -n 1 $package_output; } | cut -c1-300)"; }
 
 apt_refresh() { run_package_command 0 apt-get -q -o APT::Update::Error-Mode=any update; }
 apt_upgrade() {

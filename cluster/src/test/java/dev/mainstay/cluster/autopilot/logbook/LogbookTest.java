@@ -51,6 +51,21 @@ final class LogbookTest {
   }
 
   @Test
+  void aFailureThatHasChangedNothingOnlyDelaysMaintenance() {
+    Logbook failed =
+        Logbook.NONE
+            .start(List.of(Change.updateOs(NODE)), Instant.EPOCH)
+            .failHarmlessly("no mirror");
+    assertThat(failed.failure()).isEmpty();
+    assertThat(failed.pending()).isEmpty();
+    assertThat(failed.updated()).isEmpty();
+    assertThat(failed.progress().orElseThrow().what()).endsWith("will try again: no mirror");
+    assertThat(failed.delaysMaintenance(Instant.EPOCH)).isTrue();
+    assertThat(failed.resume().delaysMaintenance(Instant.EPOCH)).isFalse();
+    assertThat(failed.takenOver().progress()).isEmpty();
+  }
+
+  @Test
   void anAddressChangeGetsThreeAttempts() {
     assertThat(
             Stream.iterate(

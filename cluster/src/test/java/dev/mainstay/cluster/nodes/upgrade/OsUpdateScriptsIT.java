@@ -67,6 +67,19 @@ final class OsUpdateScriptsIT extends ScriptSandbox {
   }
 
   @Test
+  @Tag("apt")
+  void aFailedRefreshQuotesOnlyItsFirstError() throws Exception {
+    prints(
+        APT
+            + """
+            echo 'deb [trusted=yes] file:/run/missing ./' > /etc/apt/sources.list
+            find_updates 2>&1 | cut -d' ' -f1-10
+            """,
+        "mainstay-error: os-update-failed",
+        "apt-get exited with status 100: E: Failed to fetch file:/run/missing/./Packages");
+  }
+
+  @Test
   void dnfGetsTheProxiesAndWaitsForALock() throws Exception {
     prints(
         """

@@ -99,6 +99,16 @@ final class OsUpdatesTest {
   }
 
   @Test
+  void aFailedRefreshMayBeRepeated() {
+    hosts.answer("nodes/upgrade/find-os-updates", new Output(1, "", "no mirror"));
+    assertThatThrownBy(
+            () -> new OsPackages(remote, Fixture.node(SPEC, "w1")).needMaintenance(_ -> {}))
+        .hasMessageContainingAll("w1", "no mirror")
+        .isInstanceOfSatisfying(
+            Failure.Failed.class, failure -> assertThat(failure.isRetryable()).isTrue());
+  }
+
+  @Test
   void aRebootWaitsForThePackageManagerBeforeItDrainsAndForThePodsAfterwards()
       throws InterruptedException {
     Set<NodeName> w1 = Set.of(new NodeName("w1"));
