@@ -58,6 +58,13 @@ final class PlannerRepairTest extends PlannerCase {
   }
 
   @Test
+  void aPatchThatFollowsTheSettingsIsUpdatedAndNotRepaired() {
+    String path = "/etc/mainstay/patches/kube-apiserver0+strategic.yaml";
+    assertThat(after(host -> host.files.put(path, "of the earlier flags")))
+        .containsExactly("update kubeadm's patch " + path, "none");
+  }
+
+  @Test
   void whatTheProxyNeedsAndMayNotReadIsRepaired() {
     assertThat(after(host -> host.modes.put("/etc/mainstay/haproxy.cfg", "600")))
         .containsExactly("repair /etc/mainstay/haproxy.cfg", "none");

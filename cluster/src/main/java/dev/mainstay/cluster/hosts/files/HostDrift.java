@@ -7,6 +7,7 @@ import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.hosts.HostsBlock;
 import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.hosts.containerd.ContainerdFiles;
+import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.network.proxy.MasterWatch;
 import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
@@ -223,6 +224,12 @@ public record HostDrift(
         repaired.removeIf(path -> path.startsWith("/etc/mainstay/" + service.name()));
         repaired.removeIf(unit -> service.unitFile().endsWith("/" + unit));
       }
+    }
+    // These follow the cluster file's settings, so a difference is rarely damage.
+    List<String> patches =
+        repaired.stream().filter(path -> path.startsWith(KubeadmConfig.PATCHES + "/")).toList();
+    if (repaired.removeAll(patches)) {
+      byVerb.put("update", patches.stream().map("kubeadm's patch "::concat).toList());
     }
     if (!repaired.isEmpty()) {
       byVerb.put("repair", repaired);
