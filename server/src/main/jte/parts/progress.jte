@@ -35,7 +35,7 @@
           <strong>${lane.node()}</strong>
           <svg aria-hidden="true">@for(Timeline.Bar bar : lane.bars())<rect class="${Show.tone(bar.step().state())}" x="${bar.x()}" width="${bar.width()}" height="100%" rx="3"><title>${bar.step().what()} (${Show.duration(bar.elapsed())})</title></rect>@endfor</svg>
           <span class="muted small">${lane.finished()}/${lane.total()}</span>
-          <span class="current small">${Show.label(lane.current().state())}: @template.parts.text(frame = frame, text = lane.current().what() + (lane.current().detail().isEmpty() ? "" : " (" + lane.current().detail() + ")"))</span>
+          <span class="current small">${lane.state()}: @template.parts.text(frame = frame, text = lane.current().what() + (lane.current().detail().isEmpty() ? "" : " (" + lane.current().detail() + ")"))</span>
         </li>
       @endfor
     </ul>

@@ -101,7 +101,8 @@ public record RunPages(
     Run run = details.run();
     ProgressView view =
         new ProgressView(
-            details, Timeline.of(details.steps(), run.finishedAt().orElse(clock.instant())));
+            details,
+            Timeline.of(details.steps(), run.state(), run.finishedAt().orElse(clock.instant())));
     return templates.live(
         "parts/progress",
         call,

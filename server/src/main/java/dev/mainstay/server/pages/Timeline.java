@@ -2,6 +2,7 @@ package dev.mainstay.server.pages;
 
 import dev.mainstay.server.runs.Progress.RunStep;
 import dev.mainstay.server.runs.Progress.StepState;
+import dev.mainstay.server.runs.RunState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,14 +15,18 @@ import java.util.stream.Collectors;
 /** The steps of a run as one row of bars for each node. */
 public record Timeline(List<Lane> lanes, Duration span, long finished, int total) {
   /**
-   * {@code current} is the step that is running or has failed, or else the last one that started.
+   * The row of one node.
+   *
+   * @param current the step that is running or has failed, or else the last one that started
+   * @param state the label of that step
    */
-  public record Lane(String node, List<Bar> bars, RunStep current, long finished, int total) {}
+  public record Lane(
+      String node, List<Bar> bars, RunStep current, String state, long finished, int total) {}
 
   /** {@code x} and {@code width} are percentages of the span. */
   public record Bar(RunStep step, String x, String width, Duration elapsed) {}
 
-  static Timeline of(List<RunStep> steps, Instant now) {
+  static Timeline of(List<RunStep> steps, RunState run, Instant now) {
     Instant start =
         steps.stream()
             .flatMap(step -> step.startedAt().stream())
@@ -48,6 +53,10 @@ public record Timeline(List<Lane> lanes, Duration span, long finished, int total
               node.isEmpty() ? "cluster" : node,
               started.stream().map(step -> bar(step, start, now, span)).toList(),
               current,
+              // The resumed run has found nothing left to do for an interrupted last step.
+              current.state() == StepState.INTERRUPTED && run == RunState.SUCCEEDED
+                  ? "Done"
+                  : Show.label(current.state()),
               finished(own),
               own.size()));
     });
