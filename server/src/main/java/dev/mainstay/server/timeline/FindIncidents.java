@@ -21,8 +21,8 @@ import java.util.function.Predicate;
  *   <li>Symptoms that begin together are one incident. Any other symptom starts a new one.
  *   <li>An incident ends when checks no longer report it. If no check has seen it, it ends when its
  *       failovers are reverted.
- *   <li>A run or an alert belongs to the open incident whose subject it names, or else to the
- *       newest one that checks report.
+ *   <li>A run or an alert belongs to the open incident whose subject it names. Otherwise it belongs
+ *       to the newest one that checks report, if that changed within an hour before or after it.
  *   <li>What happened to the volumes of a lost node belongs to the last incident of that node.
  * </ol>
  */
@@ -35,6 +35,9 @@ final class FindIncidents {
   private final Map<String, IncidentBuilder> lastOfNode = new HashMap<>();
   private final List<TimelineEntry> entries = new ArrayList<>();
 
+  /** The runs that name no subject, each with the incident that it may belong to. */
+  private final List<Map.Entry<TimelineEvent, IncidentBuilder>> candidates = new ArrayList<>();
+
   private FindIncidents() {}
 
   /**
@@ -46,6 +49,11 @@ final class FindIncidents {
   static List<TimelineEntry> in(List<TimelineEvent> events, Instant checkedAt) {
     FindIncidents found = new FindIncidents();
     events.forEach(found::add);
+    found.candidates.forEach(run ->
+        found.addTo(
+            Optional.of(run.getValue())
+                .filter(incident -> incident.changedAround(run.getKey().at())),
+            run.getKey()));
     found.incidents.forEach(
         incident -> found.entries.add(TimelineEntry.of(incident.build(checkedAt))));
     found.entries.sort(
@@ -120,15 +128,23 @@ final class FindIncidents {
     boolean isBackup =
         List.of(RunKind.BACKUP.title(), RunKind.VOLUME_BACKUP.title()).contains(event.what())
             || event.what().matches(".* (etcd|volumes) backup");
-    addTo(
+    if (isBackup) {
+      entries.add(TimelineEntry.of(event));
+      return;
+    }
+    Optional<IncidentBuilder> named =
         event
             .lostNode()
             .flatMap(node -> lastAbout(node, event.at().minus(LONGEST_RESTORE)))
             .or(() ->
-                newest(incident -> incident.isOpen() && words.stream().anyMatch(incident::isAbout)))
-            .or(() -> newest(IncidentBuilder::isConfirmed))
-            .filter(_ -> !isBackup),
-        event);
+                newest(
+                    incident -> incident.isOpen() && words.stream().anyMatch(incident::isAbout)));
+    Optional<IncidentBuilder> confirmed = newest(IncidentBuilder::isConfirmed);
+    if (named.isEmpty() && confirmed.isPresent()) {
+      candidates.add(Map.entry(event, confirmed.get()));
+    } else {
+      addTo(named, event);
+    }
   }
 
   private Optional<IncidentBuilder> lastAbout(String node, Instant since) {

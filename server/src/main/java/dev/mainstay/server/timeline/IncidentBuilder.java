@@ -9,17 +9,22 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Mutable: the symptoms and events of one incident, which are added oldest first. */
+/** Mutable: the symptoms and events of one incident. Symptoms are added oldest first. */
 final class IncidentBuilder {
   /** A fault that returns within this time is flapping. It exceeds two intervals between checks. */
   private static final Duration RECURRENCE = Duration.ofMinutes(10);
 
   /** How far apart the reports of different sources about one change can be. */
   private static final Duration DELAY = Duration.ofSeconds(30);
+
+  /** How far a run can be from a change that it responds to, or that it causes. */
+  private static final Duration RESPONSE = Duration.ofHours(1);
 
   private static final int MAX_ACTIONS = 6;
   private static final int MAX_EVENTS = 50;
@@ -28,12 +33,12 @@ final class IncidentBuilder {
   private final List<TimelineEvent> events = new ArrayList<>();
   private final Set<Symptom> symptoms = new LinkedHashSet<>();
   private final Set<Symptom> unresolved = new HashSet<>();
-  private Instant changedAt;
+  private final NavigableSet<Instant> changes = new TreeSet<>();
   private int occurrences = 1;
 
   IncidentBuilder(Instant start) {
     this.start = start;
-    this.changedAt = start;
+    changes.add(start);
   }
 
   void add(TimelineEvent event) {
@@ -47,13 +52,13 @@ final class IncidentBuilder {
       occurrences++;
     }
     unresolved.add(symptom);
-    changedAt = event.at();
+    changes.add(event.at());
     add(event);
   }
 
   void resolve(Predicate<Symptom> isResolved, TimelineEvent event) {
     if (unresolved.removeIf(isResolved)) {
-      changedAt = event.at();
+      changes.add(event.at());
       add(event);
     }
   }
@@ -73,7 +78,7 @@ final class IncidentBuilder {
 
   /** A failover that no check confirms expires, because a removed node never recovers. */
   boolean hasExpired(Instant at) {
-    return !isConfirmed() && changedAt.plus(RECURRENCE).isBefore(at);
+    return !isConfirmed() && changes.getLast().plus(RECURRENCE).isBefore(at);
   }
 
   boolean isOpen() {
@@ -85,7 +90,11 @@ final class IncidentBuilder {
   }
 
   boolean hasJustChanged(Instant at) {
-    return at.isBefore(changedAt.plus(DELAY));
+    return at.isBefore(changes.getLast().plus(DELAY));
+  }
+
+  boolean changedAround(Instant at) {
+    return !changes.subSet(at.minus(RESPONSE), at.plus(RESPONSE)).isEmpty();
   }
 
   boolean isContinuedBy(Symptom symptom, Instant at) {
@@ -98,9 +107,10 @@ final class IncidentBuilder {
    * {@code checkedAt} is the time of the last check, which would have confirmed a lasting fault.
    */
   Incident build(Instant checkedAt) {
+    events.sort(Comparator.comparing(TimelineEvent::at));
     return new Incident(
         start,
-        Optional.of(changedAt).filter(_ -> !isOpen()),
+        Optional.of(changes.getLast()).filter(_ -> !isOpen()),
         isConfirmed() || (isOpen() && hasJustChanged(checkedAt)),
         Collections.min(symptoms, Comparator.comparing(Symptom::source)).text(),
         occurrences,

@@ -129,6 +129,21 @@ final class FindIncidentsTest {
   }
 
   @Test
+  void aLongIncidentTakesOnlyTheRunsThatNameItOrAreCloseToItsChanges() {
+    check(0, "degraded", "w1: is full");
+    run(100, "apply", "");
+    run(20_000, "certs renew", "");
+    run(30_000, "apply", "--reboot w1");
+    run(50_000, "apply", "");
+    check(50_100, "healthy");
+    assertThat(shown())
+        .containsExactly("Command line: mainstay certs renew", "0-50100 w1: is full");
+    assertThat(incident(1).events())
+        .map(TimelineEvent::at)
+        .containsExactly(at(0), at(100), at(30_000), at(50_000), at(50_100));
+  }
+
+  @Test
   void whatHappenedToTheVolumesOfALostNodeJoinsItsIncidentEvenAfterItsEnd() {
     check(0, "degraded", "w1: is off");
     check(100, "degraded", "w2: is full", "w1: is off");
