@@ -116,11 +116,18 @@ public final class EffectiveSpec {
         new FirewallSpec(Optional.of(true), firewall.allow(), trustsSubnets));
   }
 
-  /** An IPv6 host may send from any of its addresses in a subnet, including temporary ones. */
+  /**
+   * An IPv6 host may send from any of its addresses in a subnet, including temporary ones. It
+   * avoids a deprecated one (RFC 6724, rule 3), which is how keepalived adds a virtual IP.
+   */
   private static boolean hasOtherSources(NodeSpec node, HostFacts host) {
+    List<String> deprecated =
+        List.of(host.settings().hazards().getOrDefault("deprecated-addresses", "").split(",", -1));
     return Cidr.around(node.address() + "/64")
         .filter(subnet ->
             host.bindings().local().stream()
+                    .filter(
+                        text -> text.equals(node.address().value()) || !deprecated.contains(text))
                     .flatMap(text -> Address.parse(text).stream())
                     .filter(subnet::contains)
                     .count()

@@ -359,9 +359,13 @@ fi
 # what ties the node to names and addresses
 virtual=''
 { read -r virtual < /run/mainstay-virtual-ip/address; } 2> /dev/null
+ipv6_addresses=0
 for value in $(all_addresses 2> /dev/null); do
-  case $value in "$virtual" | 127.* | ::1 | fe80:*) ;; *) say local-address "$value" ;; esac
+  case $value in "$virtual" | 127.* | ::1 | fe80:*) continue ;; *:*) ipv6_addresses=$((ipv6_addresses + 1)) ;; esac
+  say local-address "$value"
 done
+[ $ipv6_addresses -lt 2 ] || ip -6 -o address show deprecated 2> /dev/null |
+  awk '{sub("/.*", "", $4); all = all "," $4} END {if (all) print "hazard deprecated-addresses " substr(all, 2)}'
 [[ $pods != *,* ]] || second_addresses | sed 's/^/second-address /'
 [ -d /etc/cloud/cloud.cfg.d ] && say cloud-init 1
 content settled /etc/mainstay/address

@@ -61,4 +61,23 @@ final class ObserveNetworkIT extends ScriptSandbox {
             second-address 2001:db8::11 192.0.2.11
             """);
   }
+
+  @Test
+  void deprecatedIpv6AddressesAreListed() throws Exception {
+    Result result =
+        sandbox(
+            """
+            ip link add wire up type veth peer name other
+            ip link set other up
+            ip address add 2001:db8::11/64 dev wire nodad
+            ip address add 2001:db8::12/64 dev wire nodad
+            %1$s 0 | grep deprecated
+            ip address add 2001:db8::100/128 dev wire nodad preferred_lft 0
+            %1$s 0 | grep deprecated
+            """
+                .formatted(script("observe/observe")));
+    assertThat(result.out())
+        .as(result.err())
+        .isEqualTo("hazard deprecated-addresses 2001:db8::100\n");
+  }
 }

@@ -283,7 +283,7 @@ record HostHazards(ClusterSpec spec, HostFacts seen, HostProblems problems) {
       case "dpkg-interrupted" -> {
         // A node does not need dpkg to join. Its status reports this.
       }
-      case "firewall-rules", "release-locked" -> {
+      case "deprecated-addresses", "firewall-rules", "release-locked" -> {
         // These matter only once the host is a node.
       }
       case "etcd-corrupt" -> {

@@ -218,4 +218,14 @@ final class FirewallFeatureTest {
     assertThat(EffectiveSpec.of(spec, facts()).get(FirewallKeys.FIREWALL).trustsIpv6Subnets())
         .isTrue();
   }
+
+  @ParameterizedTest
+  @CsvSource({"fd00::2, false", "fd00::1, true"})
+  void aDeprecatedVirtualIpDoesNotWidenTheRules(String deprecated, boolean trustsSubnets) {
+    ClusterSpec spec = withFirstMasterAt("fd00::1");
+    host("m1").local.addAll(List.of("fd00::1", "fd00::2"));
+    host("m1").settings = Fixture.hazardous(Map.of("deprecated-addresses", deprecated));
+    assertThat(EffectiveSpec.of(spec, facts()).get(FirewallKeys.FIREWALL).trustsIpv6Subnets())
+        .isEqualTo(trustsSubnets);
+  }
 }
