@@ -3,6 +3,7 @@ package dev.mainstay.model.file;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Spelling;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
@@ -10,8 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** Mutable: reads the entries of {@code masters} and {@code workers} that have a count. */
@@ -29,12 +32,23 @@ final class GroupsReader {
     return value.node() instanceof ScalarNode scalar && scalar.getValue().matches("-?\\d+");
   }
 
-  /** With a provider, an entry without an address is a group, even if its count is misspelled. */
+  /**
+   * With a provider, an entry without an address is a group, even if its count is misspelled. An
+   * entry with a misspelled address is not.
+   */
   boolean describesGroup(Value value, Section top) {
     return yaml.entry(value, "count").isPresent()
         || (top.has("provider")
-            && value.node() instanceof MappingNode
-            && yaml.entry(value, "address").isEmpty());
+            && value.node() instanceof MappingNode mapping
+            && yaml.entry(value, "address").isEmpty()
+            && mapping.getValue().stream().noneMatch(GroupsReader::meansAddress));
+  }
+
+  private static boolean meansAddress(NodeTuple entry) {
+    return entry.getKeyNode() instanceof ScalarNode key
+        && Section.equivalent(key.getValue(), NodeKeys.NODE)
+            .or(() -> Spelling.nearest(key.getValue(), Key.names(NodeKeys.NODE)))
+            .equals(Optional.of("address"));
   }
 
   /** The entries of the group {@code name}, in the form of a node's. */

@@ -44,7 +44,7 @@ final class Section {
     return new Section(yaml, keys, Map.of(name, value));
   }
 
-  private static Optional<String> equivalent(String foreign, List<? extends Key<?>> keys) {
+  static Optional<String> equivalent(String foreign, List<? extends Key<?>> keys) {
     String plain = foreign.toLowerCase(Locale.ROOT).replaceAll("[-_]", "");
     return keys.stream()
         .filter(key -> key.foreignNames().contains(plain))

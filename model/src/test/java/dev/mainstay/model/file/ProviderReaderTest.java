@@ -92,4 +92,12 @@ final class ProviderReaderTest {
     assertThat(decode("PROVIDER, masters: 1, workers: {w: {cont: 2}}").problems().toString())
         .containsPattern("mean .?count");
   }
+
+  @ParameterizedTest
+  @CsvSource({"adress", "ip"})
+  void aMisspelledAddressIsNotAGroup(String key) {
+    assertThat(decode("PROVIDER, masters: 1, workers: {w1: {" + key + ": 10.0.0.1}}").problems())
+        .anyMatch(problem -> problem.what().contains("did you mean \"address\""))
+        .noneMatch(problem -> problem.what().contains("group"));
+  }
 }
