@@ -7,9 +7,11 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.provider.NodeGroups;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The warnings about a cluster's servers. */
@@ -64,7 +66,26 @@ public record ServerHealth(ClusterSpec file, Inventory inventory) {
                 Message.of("Run %s to replace the node.", mainstay("apply"))));
       }
     }
+    ServerPlan unchanged = ServerPlan.ofMembers(file, inventory, Set.of());
+    aboveLimit(unchanged.summary(inventory, prices).before(), prices).ifPresent(problems::add);
     return problems;
+  }
+
+  /** The warning if the {@code monthly} list price is known and exceeds {@code maxMonthly}. */
+  public Optional<Problem> aboveLimit(Optional<BigDecimal> monthly, Prices prices) {
+    return file.get(NodeGroups.KEY)
+        .maxMonthly()
+        .flatMap(limit ->
+            monthly
+                .filter(price -> price.compareTo(BigDecimal.valueOf(limit)) > 0)
+                .map(price ->
+                    Problem.warning(
+                        ServerError.MONTHLY_LIMIT_EXCEEDED,
+                        "provider.maxMonthly",
+                        "is %d, but the servers cost %s %s a month"
+                            .formatted(limit, price, prices.currency()),
+                        "Mainstay creates no server above the limit, not even for a repair. Raise"
+                            + " the limit, lower a count, or delete stray servers.")));
   }
 
   /** {@code data} is what the server is known to have. */

@@ -156,8 +156,10 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
           new TakeInventory(file(), provider, hosts, timeout).take(before.inventory(), suspects);
     }
     inventory = inventory.withBalancer(balancer(inventory, before.inventory()));
+    boolean hasLimit =
+        file().get(NodeGroups.KEY).maxMonthly().isPresent() && inventory.doubt().isEmpty();
     boolean needsPrices =
-        !new ServerHealth(file(), inventory).strays().isEmpty()
+        (hasLimit || !new ServerHealth(file(), inventory).strays().isEmpty())
             && !(inventory.servers().equals(before.inventory().servers())
                 && !before.prices().offers().isEmpty());
     return write(

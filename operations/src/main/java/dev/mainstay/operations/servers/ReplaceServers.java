@@ -105,7 +105,7 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
       Inventory inventory, Stream<Member> members, List<Departure> departures) {
     ServerRemovalFeature.Permit permit =
         new ServerRemovalFeature.Permit(
-            steps, departures, node -> changed(node + " has joined"), Optional.empty());
+            steps, departures, Set.of(), node -> changed(node + " has joined"), Optional.empty());
     return finder
         .provided()
         .cluster()

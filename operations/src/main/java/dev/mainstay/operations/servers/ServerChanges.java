@@ -225,6 +225,11 @@ record ServerChanges(
                 "To keep them, start the server first."));
       }
     }
+    if (plan().shortage().isEmpty()) {
+      health
+          .aboveLimit(confirmed().summary(inventory, steps.prices()).after(), steps.prices())
+          .ifPresent(warnings::add);
+    }
     Stream.of(inventory.unproven(file()), held().last(), plan().shortage())
         .flatMap(Optional::stream)
         .forEach(failure -> warnings.add(failure.asProblem().asWarning()));
@@ -270,6 +275,7 @@ record ServerChanges(
                         new Permit(
                             steps,
                             plan().departures(),
+                            request().named(),
                             this::refusal,
                             creationObstacle()
                                 .filter(_ -> gate.isInDoubt() || plan().isShort())))));

@@ -4,20 +4,32 @@ import static dev.mainstay.cluster.nodes.gate.Consent.Level.NONE;
 import static dev.mainstay.cluster.nodes.gate.Consent.Level.REVIEWED;
 import static dev.mainstay.cluster.nodes.gate.Consent.Level.YES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.servers.FirstBoot;
+import dev.mainstay.cluster.servers.Inventory;
+import dev.mainstay.cluster.servers.Member;
+import dev.mainstay.cluster.servers.PlanServers;
+import dev.mainstay.cluster.servers.Prices;
+import dev.mainstay.cluster.servers.ServerHealth;
+import dev.mainstay.cluster.servers.ServerPlan;
 import dev.mainstay.engine.Runs;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.RunHistory;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.PlanRunner;
 import dev.mainstay.operations.run.RunObserver;
+import dev.mainstay.operations.servers.ProvidedCluster;
 import dev.mainstay.operations.simulation.Checkout.Ending;
 import dev.mainstay.operations.simulation.World.Fault;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -154,6 +166,70 @@ final class ServerFaultsTest {
     assertThat(cluster.isRepaired("m1")).isTrue();
     ends(Command.of(more, YES).removing("old1"), 0, "");
     has("m1", "w1", "w2", "w3");
+  }
+
+  @Test
+  void aClusterAboveItsLimitGetsAWarning() throws Exception {
+    assertThat(ends(Command.of(FILE.with("  id: ours\n  maxMonthly: 30"), YES), 0, ""))
+        .doesNotContain("monthly-limit-exceeded");
+    ClusterText lower = FILE.with("  id: ours\n  maxMonthly: 29");
+    assertThat(ends(Command.of(lower, YES), 0, ""))
+        .contains("is 29, but the servers cost 30.00 EUR a month", "monthly-limit-exceeded");
+    ProvidedCluster provided = provided(lower);
+    assertThat(
+            new ServerHealth(provided.cluster().spec(), provided.confirmedInventory())
+                .problems(provided.pricesIfAvailable()))
+        .map(problem -> problem.code().id())
+        .containsExactly("monthly-limit-exceeded");
+  }
+
+  private ProvidedCluster provided(ClusterText file) {
+    return new ProvidedCluster(cluster.checkout().cluster(file), new SimulatedProvider(world));
+  }
+
+  @Test
+  void aProtectedStrayFailsOnlyTheApplyThatNamesIt() throws Exception {
+    world.killsAt = request -> request.equals("start");
+    cluster.checkout().run(Command.of(FILE.withWorkers("old", 1), YES).removing("w1", "w2"));
+    world.machine("old1").isProtected = true;
+    assertThat(ends(Command.of(FILE, REVIEWED), 0, "")).contains("server-stray");
+    ends(Command.of(FILE, YES).removing("old1"), 1, "provider-refused");
+    has("m1", "w1", "w2", "old1");
+  }
+
+  @Test
+  void aRepairOrdersNoSecondServerWhileTheFirstDoesNotBoot() throws Exception {
+    world.machine("w1").isRunning = false;
+    world.newServersHang = true;
+    world.rules.begin(Command.of(FILE, YES));
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> createSuccessorOfW1(Duration.ZERO))
+          .hasMessageContaining("the new server is not ready: ");
+      has("m1", "w1", "w2", "w3");
+    }
+    world.machine("w3").hangsAtBoot = false;
+    assertThat(createSuccessorOfW1(FirstBoot.TIMEOUT).name().value()).isEqualTo("w3");
+    has("m1", "w1", "w2", "w3");
+  }
+
+  /** The requests of autopilot, with a {@code timeout} for the boot. */
+  private Member createSuccessorOfW1(Duration timeout) throws InterruptedException {
+    ProvidedCluster provided = provided(FILE);
+    Inventory inventory = provided.confirmedInventory();
+    Prices prices = provided.pricesIfAvailable();
+    ServerPlan plan =
+        new PlanServers(provided.cluster().spec(), inventory, prices, Map.of())
+            .successorOf(
+                new NodeName("w1"),
+                inventory.members().stream().map(Member::name).collect(Collectors.toSet()));
+    return provided
+        .steps(inventory, prices)
+        .create(
+            plan.creations().getFirst(),
+            provided.cluster()::connect,
+            timeout,
+            _ -> {},
+            new StopSignal());
   }
 
   @Test

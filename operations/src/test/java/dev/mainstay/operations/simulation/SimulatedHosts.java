@@ -129,6 +129,7 @@ record SimulatedHosts(World world, Bundle bundle) implements Hosts {
     Machine machine =
         world.machines.values().stream()
             .filter(one -> one.isRunning && one.address.equals(node.address().value()))
+            .filter(one -> !one.hangsAtBoot)
             .findFirst()
             .orElseThrow(() ->
                 new Failure.Unreachable(

@@ -108,6 +108,7 @@ record SimulatedProvider(World world) implements Provider {
           machine.image = order.image();
           machine.address = "10.77.0." + (1 + world.lastId);
           machine.labels = order.labels();
+          machine.hangsAtBoot = world.newServersHang;
           machine.hostKey =
               order.userData().replaceFirst("(?s).*\"ed25519_public\":\"(\\S+ \\S+) .*", "$1");
           machine.lastingKey = SimulatedHosts.newKey();
@@ -140,6 +141,9 @@ record SimulatedProvider(World world) implements Provider {
         "delete",
         () -> {
           Machine machine = find(server.id()).orElseThrow();
+          if (machine.isProtected) {
+            throw ProviderFailures.refused("the server is protected");
+          }
           world.rules.beforeDeletion(machine);
           return world.machines.remove(machine.node);
         });

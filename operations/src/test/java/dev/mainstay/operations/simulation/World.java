@@ -45,6 +45,8 @@ final class World {
     String hostKey;
     String lastingKey;
     boolean isRunning = true;
+    boolean isProtected;
+    boolean hangsAtBoot;
     @Nullable FakeHost host;
 
     /** The volumes and added disks, as Mainstay names them. */
@@ -110,6 +112,7 @@ final class World {
   String description = "";
   Fault fault = Fault.NONE;
   int quota;
+  boolean newServersHang;
   int lastId;
 
   /** The number of requests so far. */

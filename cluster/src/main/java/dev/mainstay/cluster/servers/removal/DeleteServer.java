@@ -2,7 +2,9 @@ package dev.mainstay.cluster.servers.removal;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.nodes.gate.Removal;
 import dev.mainstay.cluster.observe.ClusterApi;
+import dev.mainstay.cluster.providers.ProviderError;
 import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.cluster.servers.Departure;
 import dev.mainstay.cluster.servers.Labels;
@@ -14,12 +16,18 @@ import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Deletes a server if the cluster confirms that it is neither a Node nor a member of etcd. */
-record DeleteServer(OwnServers servers, Departure departure) implements RunnableAction {
+/**
+ * Deletes a server if the cluster confirms that it is neither a Node nor a member of etcd. If the
+ * provider refuses to delete a stray server that is not {@code named}, that is only a warning.
+ */
+record DeleteServer(OwnServers servers, Departure departure, Set<NodeName> named)
+    implements RunnableAction {
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
     ClusterSpec spec = context.spec();
@@ -48,6 +56,16 @@ record DeleteServer(OwnServers servers, Departure departure) implements Runnable
               "Run %s to find the cause, then run the same command again.", mainstay("status")));
     }
     ReleaseServer.data(servers, context).refuseUnannounced(departure);
-    return servers.delete(server);
+    try {
+      return servers.delete(server);
+    } catch (Failure.Failed failure) {
+      if (failure.code() != ProviderError.PROVIDER_REFUSED
+          || departure.removal().cause() != Removal.Cause.STRAY
+          || named.contains(departure.node())) {
+        throw failure;
+      }
+      progress.warn("the stray server " + server.name() + " stays, because " + failure.what());
+      return false;
+    }
   }
 }

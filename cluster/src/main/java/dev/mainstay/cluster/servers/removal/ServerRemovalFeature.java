@@ -31,12 +31,14 @@ public final class ServerRemovalFeature implements Feature {
   /**
    * What the gate has allowed for one plan.
    *
+   * @param named the nodes that the command names
    * @param refusal the failure if the plan would remove another running node of a group
    * @param missingServers why a group stays below its count. No running listed node leaves then
    */
   public record Permit(
       ServerSteps steps,
       List<Departure> departures,
+      Set<NodeName> named,
       Function<NodeName, Failure> refusal,
       Optional<Failure> missingServers) {}
 
@@ -130,7 +132,7 @@ public final class ServerRemovalFeature implements Feature {
                   .deletion(
                       server,
                       departure.removal().data(),
-                      new DeleteServer(permit.steps().servers(), departure)))
+                      new DeleteServer(permit.steps().servers(), departure, permit.named())))
           .ifPresent(step -> plan.draft().add(ServerSteps.DELETE, step.alsoAfter(all)));
     }
   }
