@@ -13,6 +13,7 @@ import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.Changes;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.verify.VerifyFeature;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -86,6 +87,8 @@ record TaskPlans(ManagedCluster target, KnownAbsent hosts, AppliedSpec applied, 
     StepPolicy policy = new StepPolicy(target.spec(), task.changes());
     Plan<Action> plan =
         policy.check(task.onlyMoves() ? policy.withoutUpgrade(changes.plan()) : changes.plan());
+    // A joined spare stays in any case, and another attempt would not repeat the test.
+    plan = VerifyFeature.onlyWarning(plan);
     Optional<NodeSpec> rebooted =
         Change.find(applied.logbook().pending(), Kind.UPDATE_OS)
             .map(Change::nodeName)
