@@ -48,12 +48,16 @@ public final class Bundle {
   /** The artifacts of add-ons, each with the directory that contains it. */
   private final Map<Artifact, Path> addons;
 
+  private final Optional<Map<String, String>> environment;
+
   private Bundle(
       Path directory,
       Manifest manifest,
       String digest,
       Map<String, Bundle> others,
-      Map<Artifact, Path> addons) {
+      Map<Artifact, Path> addons,
+      Optional<Map<String, String>> environment) {
+    this.environment = environment;
     this.addons = new LinkedHashMap<>(addons);
     this.directory = directory;
     this.manifest = manifest;
@@ -75,7 +79,8 @@ public final class Bundle {
           ManifestJson.read(bytes, file.toString()),
           Digests.of(bytes),
           Map.of(),
-          Map.of());
+          Map.of(),
+          Optional.empty());
     } catch (NoSuchFileException e) {
       throw new BundleException(
           BundleError.BUNDLE_NOT_FOUND,
@@ -99,7 +104,18 @@ public final class Bundle {
   public Bundle with(Bundle other) {
     Map<String, Bundle> all = new HashMap<>(others);
     all.put(other.manifest.arch(), other);
-    return new Bundle(directory, manifest, digest, all, addons);
+    return new Bundle(directory, manifest, digest, all, addons, environment);
+  }
+
+  /** This bundle, with the variables that its supplier uses to reach upstream. */
+  public Bundle withEnvironment(Map<String, String> variables) {
+    return new Bundle(
+        directory, manifest, digest, others, addons, Optional.of(Map.copyOf(variables)));
+  }
+
+  /** The variables of {@link #withEnvironment}, such as proxies and the logins of mirrors. */
+  public Optional<Map<String, String>> environment() {
+    return environment;
   }
 
   /**
@@ -127,7 +143,12 @@ public final class Bundle {
             .sorted()
             .collect(Collectors.joining(" ", digest + " ", ""));
     return new Bundle(
-        directory, manifest, Digests.of(all.getBytes(StandardCharsets.UTF_8)), extended, own);
+        directory,
+        manifest,
+        Digests.of(all.getBytes(StandardCharsets.UTF_8)),
+        extended,
+        own,
+        environment);
   }
 
   /** The artifacts that {@link #withAddons} added. The manifest does not list them. */

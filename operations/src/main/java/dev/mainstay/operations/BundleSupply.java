@@ -126,7 +126,7 @@ public final class BundleSupply {
       @Override
       public Bundle get(KubernetesVersion version, Architecture architecture)
           throws InterruptedException {
-        return forApply(version, architecture);
+        return forApply(version, architecture).withEnvironment(environment);
       }
 
       @Override

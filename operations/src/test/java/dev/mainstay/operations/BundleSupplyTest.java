@@ -3,9 +3,12 @@ package dev.mainstay.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.BundleProgress;
+import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.model.Architecture;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
@@ -78,5 +81,17 @@ final class BundleSupplyTest {
         .isInstanceOf(BundleException.class)
         .hasMessageStartingWith("bundle fetch: ");
     assertThat(notes).isEmpty();
+  }
+
+  @Test
+  void theBundleOfAPlanKeepsTheEnvironmentOfItsSupply() throws InterruptedException {
+    Bundle fetched = Fixture.bundle(home);
+    Bundle supplied =
+        new BundleSupply(
+                BundleCache.ofUser(environment()), listener, (_, _, _, _) -> fetched, BUILD)
+            .forPlans()
+            .get(KubernetesVersion.DEFAULT, Architecture.here());
+    assertThat(fetched.environment()).isEmpty();
+    assertThat(supplied.with(fetched).environment()).contains(Map.of());
   }
 }

@@ -78,7 +78,11 @@ final class DeliverArtifacts {
         delivery.mode() == DeliverySpec.Mode.UPSTREAM
             ? Optional.of(
                 new DownloadFromUpstream(
-                    new UpstreamSources(bundle, delivery.upstream(), System.getenv()), remote))
+                    new UpstreamSources(
+                        bundle,
+                        delivery.upstream(),
+                        bundle.environment().orElseGet(System::getenv)),
+                    remote))
             : Optional.empty();
     this.mayRelay = delivery.mode() != DeliverySpec.Mode.PUSH;
     byte[] random = new byte[WORD_BYTES];

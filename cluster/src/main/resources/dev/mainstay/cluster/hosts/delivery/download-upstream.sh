@@ -33,6 +33,10 @@ keep_member() {
   [[ " $wanted " != *" $sha256:$TAR_SIZE "* ]] || mv "$store/member.part" "$store/$sha256"
 }
 
+needed=0
+for artifact in "${@:3}"; do needed=$((needed + ${artifact#*:})); done
+need_room "the download" $needed
+
 set -o pipefail
 if [ "$2" = file ]; then
   print_pieces | head -c "${3#*:}" > "$store/${3%:*}.part"

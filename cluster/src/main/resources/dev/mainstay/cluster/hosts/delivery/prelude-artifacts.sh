@@ -26,12 +26,17 @@ keep_verified() {
   [ "$got" = "$1" ] || { rm -f "$store"/*.part; die "$2 arrived with SHA-256 $got instead of $1" 65; }
   mv "$file.part" "$file"
 }
+# Fails if the store is known to have no room for $1, whose size is $2 bytes.
+need_room() {
+  local free
+  free=$(df -PB1 "$store" | awk 'NR == 2 {print $4}') || free=''
+  [ -z "$free" ] || [ "$free" -gt "$2" ] ||
+    fail host-out-of-space "not enough disk space: $1 needs $(($2 / 1048576)) MiB, but $store has $((free / 1048576)) MiB free"
+}
 # Fails because the artifact $1, whose size is $2 bytes, did not arrive completely.
 not_whole() {
-  local free
   rm -f "$store"/*.part
-  free=$(df -PB1 "$store" | awk 'NR == 2 {print $4}')
-  [ "$free" -gt "$2" ] || fail host-out-of-space "not enough disk space: $1 needs $(($2 / 1048576)) MiB, but $store has $((free / 1048576)) MiB free"
+  need_room "$1" "$2"
   [ -z "${peer:-}" ] || fail peer-transfer-stalled "$1 did not arrive completely: the transfer from $peer stalled or was closed" 75
   fail transfer-incomplete "$1 did not arrive completely" 75
 }

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.hosts.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.ScriptSandbox;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,5 +45,28 @@ final class DownloadUpstreamIT extends ScriptSandbox {
                 + " || printf failed; [ ! -e files ] || echo unpacked"
                 + SHOW);
     assertThat(result.out()).as(result.err()).isEqualTo(expected);
+  }
+
+  @Test
+  void aFullDiskIsNamedBeforeTheDownload() throws Exception {
+    Result result =
+        sandbox(
+            "mkdir -p /var/lib/mainstay/artifacts; mount -t tmpfs -o size=1m sandbox"
+                + " /var/lib/mainstay/artifacts\n"
+                + fed(SCRIPT, "remote file:///dev/zero\n", "file", sha256("large") + ":3145728"));
+    assertThat(result.err())
+        .contains(
+            "host-out-of-space",
+            "the download needs 3 MiB, but /var/lib/mainstay/artifacts has 1 MiB free");
+  }
+
+  @Test
+  void unknownFreeSpaceIsNotAFullDisk() throws Exception {
+    Result result =
+        sandbox(
+            "ln -s /bin/false /usr/local/bin/df\n"
+                + fed(SCRIPT, "literal PA==\n", "file", sha256("<") + ":1")
+                + SHOW);
+    assertThat(result.out()).as(result.err()).isEqualTo("<");
   }
 }
