@@ -126,9 +126,7 @@ final class HostDisk {
       }
       mountImage();
       if (prepared.isPresent() && !Files.exists(ready())) {
-        // The host has its own links, so the cache can be deleted.
-        copy(prepared.get().resolve("layer"), artifacts(), "read-only");
-        copy(prepared.get().resolve("containerd"), disk().resolve("containerd"), "writable");
+        copyPrepared(prepared.get());
       }
       mountOverlay(rootFileSystem, original);
       furnish();
@@ -142,6 +140,20 @@ final class HostDisk {
           "cannot create the host's disk in " + directory + ": " + FileErrors.reason(e),
           "Check the free disk space and the permissions of that directory.",
           e);
+    }
+  }
+
+  /** The host has its own links afterwards. If the cache is gone, an apply installs the files. */
+  private void copyPrepared(Path prepared) {
+    Path images = disk().resolve("containerd");
+    Runnable both =
+        () -> {
+          copy(prepared.resolve("layer"), artifacts(), "read-only");
+          copy(prepared.resolve("containerd"), images, "writable");
+        };
+    if (!PreparedDisks.copyIfComplete(prepared, both)) {
+      Mounts.deleteTree(artifacts());
+      Mounts.deleteTree(images);
     }
   }
 

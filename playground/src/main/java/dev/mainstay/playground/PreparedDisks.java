@@ -1,6 +1,7 @@
 package dev.mainstay.playground;
 
 import dev.mainstay.model.NodeName;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,6 +46,27 @@ public record PreparedDisks(PlaygroundHome home) {
       }
     }
     return Optional.of(directory);
+  }
+
+  /**
+   * Runs {@code copy}, and returns whether it has read one complete disk. Another process may
+   * replace the cache meanwhile. It deletes the marker first and writes it last, so copies need no
+   * lock and can run in parallel.
+   */
+  static boolean copyIfComplete(Path directory, Runnable copy) {
+    File marker = directory.resolve("ready").toFile();
+    long written = marker.lastModified();
+    if (written == 0) {
+      return false;
+    }
+    try {
+      copy.run();
+    } catch (PlaygroundException failure) {
+      if (marker.lastModified() == written) {
+        throw failure;
+      }
+    }
+    return marker.lastModified() == written;
   }
 
   /** Hosts have hard links to the images, so damage on a host reaches the cache. */
