@@ -49,6 +49,20 @@ final class FailedReadsIT extends ScriptSandbox {
   }
 
   @Test
+  void unknownFreeSpaceIsNotAFullDisk() throws Exception {
+    Result result =
+        sandbox(
+            MASTER
+                + """
+                printf '#!/bin/sh\\n[ "$1" != -fc ] && exec /usr/bin/stat "$@"\\n' > /usr/local/sbin/stat
+                chmod +x /usr/local/sbin/stat
+                %s 0 > /run/output; echo $?; grep disk-free-mib /run/output
+                """
+                    .formatted(script("observe/observe")));
+    assertThat(result.out()).as(result.err()).isEqualTo("74\n");
+  }
+
+  @Test
   void anUnreadableFileIsNotAMissingOne() throws Exception {
     Result result =
         sandbox(
