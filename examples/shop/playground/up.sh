@@ -46,7 +46,8 @@ tar -ch pebble.{key,pem,json} -C "$pebble" pebble pebble-challtestsrv -C "$(dirn
   systemd-run -q -u dns /srv/pebble-challtestsrv -dnsserver :53 -defaultIPv4= -defaultIPv6= -doh= -http01= -https01= -tlsalpn01=
   systemd-run -q -u pebble -E PEBBLE_VA_NOSLEEP=1 -E PEBBLE_AUTHZREUSE=0 /srv/pebble -config /srv/pebble.json -dnsserver 127.0.0.1:53
   systemd-run -q -u s3 /srv/rclone --config /dev/null serve s3 /srv/s3 --addr :9000 --auth-key etcd,playground --auth-key volumes,playground"
-curl -fsS --noproxy '*' --retry 10 --retry-connrefused --cacert pebble.pem "https://$services:15000/roots/0" -o pebble-root.pem
+curl -fs --noproxy '*' --retry 10 --retry-connrefused --cacert pebble.pem "https://$services:15000/roots/0" -o pebble-root.pem ||
+  { echo "Pebble has not started. To see why, run: mainstay playground exec --name shop services -- journalctl -u pebble" >&2; exit 1; }
 echo "nameserver $services" > resolv.conf
 
 bash "$example/app/image.sh" shop.tar "$(go env GOARCH)"

@@ -10,7 +10,8 @@ issue_credentials() (
   export OPENSSL_CONF=$work/config
   openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:prime256v1 -pkeyopt ec_param_enc:named_curve -out key
   openssl req -new -key key -subj "/CN=$1" -out request
+  # It also reports its success on standard error.
   openssl x509 -req -in request -CA $pki/ca.crt -CAkey $pki/ca.key -set_serial "0x$(openssl rand -hex 16)" -days 3 \
-    -extfile config -extensions client -out certificate
+    -extfile config -extensions client -out certificate 2> messages || { cat messages >&2; exit 1; }
   cat key certificate $pki/ca.crt
 )
