@@ -63,7 +63,7 @@ final class ShopE2E {
     shop.edit("kubernetes: " + DefaultBundle.VERSION, "kubernetes: " + OLD_PATCH);
     shop.edit("[" + Customer.DOMAIN, "[" + WRONG + ", " + CLASSIC + ", " + Customer.DOMAIN);
     shop.edit("every: 1h\n    recipient", "every: 5m\n    recipient");
-Program.Result created = cluster.succeeds("apply", "--yes");
+    Program.Result created = cluster.succeeds("apply", "--yes");
     String address = shop.address(BALANCER);
     assertThat(created.toString())
         .contains("0.00 EUR before, 39.00 EUR after", Customer.DOMAIN + "  A  " + address);
@@ -302,12 +302,7 @@ Program.Result created = cluster.succeeds("apply", "--yes");
 
     cluster.succeeds("apply", "--yes", "--only", "servers/create");
     cluster.succeeds(
-        "etcd",
-        "restore",
-        "latest",
-        "--identity",
-        shop.file("etcd.key").toString(),
-        "--yes");
+        "etcd", "restore", "latest", "--identity", shop.file("etcd.key").toString(), "--yes");
     shop.kubectl("-n shop delete clusters.postgresql.cnpg.io db");
     cluster.succeeds("apply", "--yes");
     cluster.succeeds("volumes", "restore", claim, "--as", "shop/dump", "--yes");

@@ -1,5 +1,4 @@
 package dev.mainstay.e2e.providers;
-import dev.mainstay.model.IngressSpec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.cluster.providers.Provider;
 import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.cluster.servers.ProviderTypes;
+import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.MachineSpec;
 import dev.mainstay.model.storage.WholeFile;
 import dev.mainstay.operations.InitOperation;
@@ -65,12 +65,25 @@ final class HetznerFirstApplyIT {
             .formatted(file),
         "rwx------");
     // No server exists, so the script must not send its request.
-    WholeFile.write(directory.resolve("curl"), "#!/bin/sh\ncase $* in *http://192.0.2.7/) echo 404 ;; esac\n", "rwx------");
+    WholeFile.write(
+        directory.resolve("curl"),
+        "#!/bin/sh\ncase $* in *http://192.0.2.7/) echo 404 ;; esac\n",
+        "rwx------");
     ProcessBuilder trial = new ProcessBuilder("../examples/providers/try.sh", "hetzner");
-    trial.environment().putAll(Map.of("MAINSTAY", program.toString(), "TMPDIR", "" + directory, "PATH", directory + ":" + System.getenv("PATH")));
+    trial
+        .environment()
+        .putAll(
+            Map.of(
+                "MAINSTAY",
+                program.toString(),
+                "TMPDIR",
+                "" + directory,
+                "PATH",
+                directory + ":" + System.getenv("PATH")));
     assertThat(trial.start().waitFor()).isZero();
     assertThat(new ControlMachine(directory, hosts).cluster().spec().nodes()).hasSize(4);
-    assertThat(IngressSpec.of(new ControlMachine(directory, hosts).cluster().spec()).expose()).contains(IngressSpec.Exposure.PROVIDER);
+    assertThat(IngressSpec.of(new ControlMachine(directory, hosts).cluster().spec()).expose())
+        .contains(IngressSpec.Exposure.PROVIDER);
   }
 
   @Test

@@ -105,7 +105,8 @@ record IngressKeys(YamlFile yaml, Fields fields) {
                   "https",
                   "[Certificates](../tasks/publish.md#turn-on-https) for `ingress`, which the"
                       + " masters order and renew.")
-              .example(https("")).containing(addon -> IngressSpec.of(addon).https(), HTTPS));
+              .example(https(""))
+              .containing(addon -> IngressSpec.of(addon).https(), HTTPS));
 
   private static String https(String more) {
     return "addons:\n  ingress:\n    https: {" + HTTPS_EXAMPLE + more + "}";

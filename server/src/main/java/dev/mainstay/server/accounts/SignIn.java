@@ -128,7 +128,8 @@ public final class SignIn {
                     RequestError.SIGN_IN_FAILED,
                     "this link has expired or was already used",
                     Message.of(
-                            "Run %s on the console's machine to create a new link.", mainstay("serve login"))
+                            "Run %s on the console's machine to create a new link.",
+                            mainstay("serve login"))
                         .toString()));
     return startSession(call, user, "one-time link", "/");
   }

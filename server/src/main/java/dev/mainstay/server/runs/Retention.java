@@ -40,7 +40,8 @@ public record Retention(
             "historyDays",
             NUMBER,
             "How long finished runs, their logs, the timeline and unused revisions are kept.")
-        .optional("backupDays", NUMBER, "How long the etcd backups that the console takes are kept.")
+        .optional(
+            "backupDays", NUMBER, "How long the etcd backups that the console takes are kept.")
         .optional(
             "minBackups",
             NUMBER,
