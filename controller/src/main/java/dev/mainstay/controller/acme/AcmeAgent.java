@@ -40,6 +40,7 @@ public final class AcmeAgent {
   private final AcmeSettings settings;
   private final Lego lego;
   private AcmeState state;
+  private boolean routesChallenges;
 
   private AcmeAgent(AcmeStore store, Lego lego) {
     this.store = store;
@@ -106,17 +107,26 @@ public final class AcmeAgent {
     if (state.busyUntil() == 0) {
       return;
     }
-    store.routeChallenges(lego.listener());
     // A domain that has failed before must not delay the others.
     due.sort(Comparator.comparingLong(domain -> domain(domain).attempts().next()));
     for (String domain : due) {
-      renew(domain);
+      try {
+        renew(domain);
+      } catch (IOException | ApiException failed) {
+        record(
+            domain,
+            domain(domain).attempts().failed("a master has failed: " + failed.getMessage()));
+      }
     }
     store.stopChallenges();
     write(state.busyUntil(0));
   }
 
   private void renew(String name) throws IOException, InterruptedException {
+    if (!routesChallenges) {
+      store.routeChallenges(lego.listener());
+      routesChallenges = true;
+    }
     DomainState domain = domain(name);
     Optional<String> unrouted =
         domain.addresses().isEmpty()
@@ -126,6 +136,7 @@ public final class AcmeAgent {
       record(name, domain.attempts().notRouted(now(), unrouted.orElse("")));
       return;
     }
+    store.checkCertificateIsWritable(name);
     Attempts ordering = domain.attempts().ordering(now(), unrouted.isEmpty());
     record(name, ordering);
     Optional<String> error = order(name);

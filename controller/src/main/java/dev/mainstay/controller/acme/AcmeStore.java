@@ -57,7 +57,8 @@ final class AcmeStore {
                 "acme-state",
                 stateVersion,
                 Map.of(),
-                Map.of("data", Map.of(AcmeState.KEY, Json.write(state)))));
+                Map.of("data", Map.of(AcmeState.KEY, Json.write(state))),
+                ""));
   }
 
   Optional<Stored> certificate(String domain) {
@@ -71,11 +72,22 @@ final class AcmeStore {
   }
 
   void writeCertificate(String domain, String server, byte[] chain, byte[] key) {
+    writeCertificate(domain, server, chain, key, "");
+  }
+
+  /** A certificate that cannot be stored would still count towards the rate limit. */
+  void checkCertificateIsWritable(String domain) {
+    writeCertificate(domain, "", new byte[0], new byte[0], "?dryRun=All");
+  }
+
+  private void writeCertificate(
+      String domain, String server, byte[] chain, byte[] key, String query) {
     writeSecret(
         secretOf(domain),
         "kubernetes.io/tls",
         Map.of(SERVER, server),
-        Map.of("tls.crt", chain, "tls.key", key));
+        Map.of("tls.crt", chain, "tls.key", key),
+        query);
   }
 
   /** The chart's Ingress and Gateway refer to this name. */
@@ -90,7 +102,7 @@ final class AcmeStore {
   }
 
   void writeAccountKey(byte[] key) {
-    writeSecret(ACCOUNT, "Opaque", Map.of(), Map.of("key", key));
+    writeSecret(ACCOUNT, "Opaque", Map.of(), Map.of("key", key), "");
   }
 
   /** Makes every Traefik forward the challenges to {@code address}. */
@@ -129,14 +141,19 @@ final class AcmeStore {
   }
 
   private void writeSecret(
-      String name, String type, Map<String, String> annotations, Map<String, byte[]> data) {
+      String name,
+      String type,
+      Map<String, String> annotations,
+      Map<String, byte[]> data,
+      String query) {
     ApiException.retryConflicts(() ->
         write(
             CORE + "secrets",
             name,
             api.find(CORE + "secrets/" + name).map(AcmeStore::version).orElse(""),
             annotations,
-            Map.of("type", type, "data", data)));
+            Map.of("type", type, "data", data),
+            query));
   }
 
   private JsonNode write(
@@ -144,13 +161,14 @@ final class AcmeStore {
       String name,
       String version,
       Map<String, String> annotations,
-      Map<String, ?> fields) {
+      Map<String, ?> fields,
+      String query) {
     Map<String, Object> object = new HashMap<>(fields);
     object.put(
         "metadata", Map.of("name", name, "resourceVersion", version, "annotations", annotations));
     return version.isEmpty()
-        ? api.send("POST", collection, object)
-        : api.send("PUT", collection + "/" + name, object);
+        ? api.send("POST", collection + query, object)
+        : api.send("PUT", collection + "/" + name + query, object);
   }
 
   private static String version(JsonNode object) {

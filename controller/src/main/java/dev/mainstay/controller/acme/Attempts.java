@@ -27,7 +27,9 @@ public record Attempts(int failures, long next, boolean awaitsRoute, String erro
   private static final long FIRST_WAIT = Duration.ofMinutes(15).toSeconds();
   private static final long LONGEST_WAIT = Duration.ofHours(8).toSeconds();
 
-  /** No rate limit lasts longer. A later time comes from a master with a wrong clock. */
+  private static final long LONGEST_LIMIT = Duration.ofDays(7).toSeconds();
+
+  /** A later time comes from a master with a wrong clock. */
   private static final long PLAUSIBLE = Duration.ofDays(8).toSeconds();
 
   private static final Pattern RETRY_AFTER =
@@ -60,15 +62,16 @@ public record Attempts(int failures, long next, boolean awaitsRoute, String erro
   /** This is stored before the order, so that a crash counts as a failure. */
   Attempts ordering(long now, boolean isRouted) {
     long wait = Math.min(LONGEST_WAIT, FIRST_WAIT << Math.min(failures, 10));
-    return new Attempts(failures + 1, now + wait, !isRouted, failures == 0 ? "" : error);
+    String last = error.isEmpty() ? "an order was interrupted" : error;
+    return new Attempts(failures + 1, now + wait, !isRouted, failures == 0 ? "" : last);
   }
 
   Attempts failed(String why) {
-    return new Attempts(
-        failures,
-        Math.max(next, retryAfter(why)),
-        awaitsRoute && !why.contains("rateLimited"),
-        why);
+    // Other errors may quote any web server.
+    return why.startsWith("rateLimited")
+        ? new Attempts(
+            failures, Math.clamp(retryAfter(why), next, next + LONGEST_LIMIT), false, why)
+        : new Attempts(failures, next, awaitsRoute, why);
   }
 
   private static long retryAfter(String error) {

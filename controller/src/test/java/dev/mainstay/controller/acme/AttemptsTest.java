@@ -71,6 +71,22 @@ final class AttemptsTest {
   }
 
   @Test
+  void aDateInAnErrorNeitherEndsNorProlongsTheWaitWithoutBounds() {
+    Attempts ordering = Attempts.NONE.ordering(START, true);
+    String date = " :: retry after 2099-01-01 00:00:00";
+    assertThat(ordering.failed("unauthorized" + date).next()).isEqualTo(ordering.next());
+    Attempts limited = ordering.failed("rateLimited" + date);
+    assertThat(limited.mayOrder(START + 86_400, true)).isFalse();
+    assertThat(limited.mayOrder(START + 8 * 86_400, true)).isTrue();
+  }
+
+  @Test
+  void ordersThatAreKilledBecomeAnError() {
+    assertThat(Attempts.NONE.ordering(START, true).ordering(START + 900, true).error())
+        .isEqualTo("an order was interrupted");
+  }
+
+  @Test
   void aTimeFromAWrongClockDoesNotStopRenewals() {
     assertThat(Attempts.NONE.ordering(START + 400 * 86_400, true).mayOrder(START, true)).isTrue();
   }
