@@ -33,7 +33,8 @@ groups() { ec2 describe-security-groups --filters "Name=tag:$1,Values=$2" | jq .
 prepare() {
   local group id wanted
   group=$(groups mainstay-id "$(field .clusterId)" | jq '.[0]')
-  wanted=$(field '[.ports[] as $port | (if .allow == [] then ["0.0.0.0/0"] else .allow end)[] | [$port, .]] | sort')
+  wanted=$(field '[.ports[] as $port | (if .allow == [] then ["0.0.0.0/0"] else .allow end)[] | [$port, .]] +
+    [.publicPorts[]? | [., "0.0.0.0/0"]] | unique')
   [ "$(jq -c '[.IpPermissions[]? | .FromPort as $port | .IpRanges[] | [$port, .CidrIp]] | sort' <<< "$group")" != "$wanted" ] ||
     { echo '{"changes": []}'; return; }
   if [ "$1" = prepare ]; then
@@ -46,7 +47,7 @@ prepare() {
       else [{IpProtocol: "-1", UserIdGroupPairs: [{GroupId}]}] end' <<< "$group")"
     rules authorize "$id" "$(jq -c 'map({IpProtocol: "tcp", FromPort: .[0], ToPort: .[0], IpRanges: [{CidrIp: .[1]}]})' <<< "$wanted")"
   fi
-  echo '{"changes": ["let the security group accept SSH and the API"]}'
+  field '{changes: ["let the security group accept SSH and the API\(if .publicPorts[0] then ", and HTTP and HTTPS" else "" end)"]}'
 }
 rules() { [ "$3" = '[]' ] || ec2 "$1-security-group-ingress" --group-id "$2" --ip-permissions "$3" > /dev/null; }
 

@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.providers.LoadBalancer;
 import dev.mainstay.model.Address;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.IngressSpec.Exposure;
@@ -65,9 +66,26 @@ public final class PublicAddresses {
   }
 
   /** The warning for a plan that takes a cluster from {@code before} to {@code after}. */
-  static Optional<Problem> change(ClusterSpec before, ClusterSpec after) {
-    if (IngressSpec.of(before).expose().isEmpty() || awaitsBalancer(after)) {
-      return Optional.empty();
+  public static Optional<Problem> change(ClusterSpec before, ClusterSpec after) {
+    IngressSpec ingress = IngressSpec.of(before);
+    if (ingress.expose().isEmpty()) {
+      return Optional.of(
+              Problem.warning(
+                  IngressError.PUBLIC_ADDRESSES_CHANGE,
+                  "addons.ingress",
+                  "with `expose`, the Service `traefik` has no external address and no node ports"
+                      + " by default, and Traefik takes ports 80 and 443 from other programs on its"
+                      + " nodes",
+                  "To keep the Service as it is, set `values: {service: {type: LoadBalancer}}`."))
+          .filter(_ ->
+              before.has(BuiltInAddon.INGRESS)
+                  && IngressSpec.of(after).expose().isPresent()
+                  && !after.has(BuiltInAddon.LOAD_BALANCER));
+    }
+    if (awaitsBalancer(after)) {
+      return ingress.isExposedBy(Exposure.NODES)
+          ? warning(List.of("the address of the load balancer"), of(before))
+          : Optional.empty();
     }
     List<String> old = of(before.with(LoadBalancer.KEY, after.get(LoadBalancer.KEY)));
     List<String> next = of(after);
@@ -107,8 +125,8 @@ public final class PublicAddresses {
                 "addons.ingress",
                 "this plan changes the addresses that DNS must have: " + what,
                 Message.of(
-                    "Clients fail at a removed address until their cached records expire, so update"
-                        + " DNS early. Afterwards, %s prints all records.",
+                    "Clients fail at a removed address until their cached records expire, so lower"
+                        + " the TTL first. Afterwards, %s prints all records.",
                     mainstay("apply"))))
         .filter(_ -> !what.isEmpty());
   }

@@ -48,15 +48,21 @@ public record OwnLoadBalancer(OwnServers servers) {
             () -> unsupported("the provider offers no load balancer for " + targets + " targets"));
   }
 
-  /** Creates or completes it, and returns a phrase for each change. */
-  List<String> prepare(boolean isDryRun) throws InterruptedException {
+  /**
+   * Completes it, or creates the one that a plan has {@code priced}. Returns a phrase for each
+   * change.
+   */
+  List<String> prepare(Optional<Offer> priced, boolean isDryRun) throws InterruptedException {
     if (!isWanted(servers.file())) {
       return List.of();
     }
     List<String> changes = new ArrayList<>();
     Optional<LoadBalancer> balancer = find();
+    if (balancer.isEmpty() && priced.isEmpty()) {
+      return List.of();
+    }
     if (balancer.filter(LoadBalancer::isComplete).isEmpty()) {
-      Offer offer = offer();
+      Offer offer = priced.isPresent() ? priced.get() : offer();
       changes.add(
           balancer.isPresent()
               ? "restore the listeners and the network of the load balancer"

@@ -38,29 +38,26 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
   private static final int ATTEMPTS = 3;
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-  /** See {@link Provider#prepare}. This includes the load balancer. */
+  /** See {@link Provider#prepare}. */
   public List<String> prepare(boolean isDryRun) throws InterruptedException {
     NodeGroups groups = file.get(NodeGroups.KEY);
     List<NodeSpec> templates =
         groups.groups().isEmpty()
             ? List.of(file.masters().getFirst())
             : groups.groups().stream().map(NodeGroup::template).toList();
-    List<String> changes =
-        provider.prepare(
-            new SharedSettings(
-                file.name().value(),
-                clusterId,
-                Prices.locations(file),
-                groups.allow().stream().map(Cidr::toString).toList(),
-                Stream.concat(templates.stream().map(node -> node.ssh().port()), Stream.of(6443))
-                    .distinct()
-                    .toList(),
-                IngressSpec.of(file).isExposedBy(IngressSpec.Exposure.NODES)
-                    ? IngressSpec.PORTS
-                    : List.of()),
-            isDryRun);
-    return Stream.concat(changes.stream(), new OwnLoadBalancer(this).prepare(isDryRun).stream())
-        .toList();
+    return provider.prepare(
+        new SharedSettings(
+            file.name().value(),
+            clusterId,
+            Prices.locations(file),
+            groups.allow().stream().map(Cidr::toString).toList(),
+            Stream.concat(templates.stream().map(node -> node.ssh().port()), Stream.of(6443))
+                .distinct()
+                .toList(),
+            IngressSpec.of(file).isExposedBy(IngressSpec.Exposure.NODES)
+                ? IngressSpec.PORTS
+                : List.of()),
+        isDryRun);
   }
 
   /** Orders a server, unless it exists. It does not wait for its boot. */

@@ -113,8 +113,7 @@ public record ServerHealth(ClusterSpec file, Inventory inventory) {
                 "the load balancer %s (%s) still costs money, but the cluster file no longer has `expose: provider`"
                     .formatted(balancer.id(), String.join(", ", balancer.addresses())),
                 Message.of(
-                    "Delete it at the provider when DNS no longer has its addresses. %s deletes it"
-                        + " too.",
+                    "It cannot serve the site. Delete it at the provider. %s deletes it too.",
                     mainstay("destroy"))));
   }
 }

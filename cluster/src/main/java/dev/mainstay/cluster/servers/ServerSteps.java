@@ -64,7 +64,7 @@ public record ServerSteps(OwnServers servers, Prices prices) {
               ServerReason.PROVIDER_DIFFERS,
               String.join("; ", shared),
               after,
-              (_, _) -> !servers.prepare(false).isEmpty()));
+              (_, _) -> !prepare(false).isEmpty()));
       after = Set.of(CREATE);
     }
     for (Creation creation : creations) {
@@ -97,6 +97,13 @@ public record ServerSteps(OwnServers servers, Prices prices) {
       after = isFirst && creation.equals(creations.getFirst()) ? Set.of(id) : after;
     }
     return new Plan<>(List.of(new Phase<>(CREATE, "create the servers", steps)));
+  }
+
+  /** Creates or corrects the shared resources, and returns a phrase for each change. */
+  public List<String> prepare(boolean isDryRun) throws InterruptedException {
+    List<String> changes = new ArrayList<>(servers.prepare(isDryRun));
+    changes.addAll(new OwnLoadBalancer(servers).prepare(prices.newBalancer(), isDryRun));
+    return changes;
   }
 
   public String describe(Creation creation) {

@@ -119,6 +119,9 @@ final class IngressHealthTest {
     assertThat(PublicAddresses.of(spec("", "expose: nodes"))).containsExactly("192.0.2.11");
     assertThat(PublicAddresses.records(spec(workers, ""))).isEmpty();
     assertThat(PublicAddresses.change(all, all)).isEmpty();
+    assertThat(PublicAddresses.change(spec(workers, ""), spec(workers, ""))).isEmpty();
+    assertThat(PublicAddresses.change(spec(workers, ""), all).orElseThrow().what())
+        .contains("no external address and no node ports");
     assertThat(PublicAddresses.change(all, edge).orElseThrow().what())
         .endsWith("add 192.0.2.22; remove 203.0.113.1");
     assertThat(

@@ -128,6 +128,31 @@ final class HetznerIngressIT {
   }
 
   @Test
+  void aServerThatTheLoadBalancerRefusesIsReadyAndIsAddedLater() throws Exception {
+    ControlMachine user = user("", 1, "expose: provider");
+    account.refusesRequest =
+        () ->
+            Optional.of(StandIn.Refusal.UNAUTHORIZED)
+                .filter(_ -> account.requests.getLast().path().endsWith("/add_target"));
+    assertThat(user.create()).isEmpty();
+    assertThat(targets()).isEmpty();
+    account.refusesRequest = Optional::empty;
+    assertThat(user.create()).isEmpty();
+    assertThat(targets()).containsExactly("w1.demo.internal");
+  }
+
+  @Test
+  void aChangeToALoadBalancerWarnsBeforeTheFirewallCloses() throws Exception {
+    ControlMachine user = user("", 1, "expose: nodes");
+    assertThat(user.create()).isEmpty();
+    hosts.stored = Optional.of(user.located());
+    assertThat(user("", 1, "expose: provider").creation().plan().warnings())
+        .singleElement()
+        .asString()
+        .contains("add the address of the load balancer; remove ");
+  }
+
+  @Test
   void exposedNodesOpenTheFirewallToEveryoneAndOnlyWhileTheyAreExposed() throws Exception {
     String allow = "\n  allow: [192.0.2.0/24]";
     assertThat(user(allow, 1, "expose: nodes").create()).isEmpty();

@@ -25,10 +25,10 @@ record IngressKeys(YamlFile yaml, Fields fields) {
   /** Each domain needs one of the 64 listeners of a Gateway. */
   private static final int MAX_DOMAINS = 50;
 
-  /** The name of a domain's Secret has a prefix, and at most 253 characters. */
+  /** lego makes the domain the common name, which has at most 64 characters. */
   private static final Pattern DOMAIN =
       Pattern.compile(
-          "(?=.{1,240}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\\.)+[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
+          "(?=.{1,64}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\\.)+[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
 
   private static final String HTTPS_EXAMPLE = "email: ops@example.com, domains: [shop.example.com]";
 
@@ -83,8 +83,8 @@ record IngressKeys(YamlFile yaml, Fields fields) {
               .defaultRule("Only the Service `traefik` exposes the ingress.")
               .example("addons:\n  ingress: {expose: nodes}")
               .onChange(
-                  "Traefik restarts, and DNS needs other addresses. Only `destroy` deletes a load"
-                      + " balancer.")
+                  "The old addresses stop serving, so the site is down until DNS has the new ones."
+                      + " Only `destroy` deletes a load balancer.")
               .storedAs(addon -> IngressSpec.of(addon).expose().map(Exposure::word)),
           key(
                   "nodeSelector",
@@ -93,12 +93,14 @@ record IngressKeys(YamlFile yaml, Fields fields) {
                       + " the ingress, even if they are tainted.")
               .defaultRule("All nodes without taints, or the masters if there are none.")
               .example(
-                  "pools:\n"
-                      + "  edge: {labels: {ingress: public}}\n"
-                      + "workers:\n"
-                      + "  edge1: {address: 192.0.2.31, pool: edge}\n"
-                      + "addons:\n"
-                      + "  ingress: {expose: nodes, nodeSelector: {ingress: public}}")
+                  """
+                  pools:
+                    edge: {labels: {ingress: public}}
+                  workers:
+                    edge1: {address: 192.0.2.31, pool: edge}
+                  addons:
+                    ingress: {expose: nodes, nodeSelector: {ingress: public}}\
+                  """)
               .onChange("Traefik starts on the selected nodes, and stops on the others.")
               .storedAs(addon -> IngressSpec.of(addon).nodeSelector()),
           section(
@@ -191,7 +193,7 @@ record IngressKeys(YamlFile yaml, Fields fields) {
       yaml.error(
           ClusterFileError.INVALID_NAME,
           item,
-          "\"" + name.get() + "\" is not a DNS name",
+          "\"" + name.get() + "\" is not a DNS name of at most 64 characters",
           name.get().startsWith("*")
               ? "A wildcard needs a DNS challenge. List each name, or install cert-manager."
               : "Write a name such as shop.example.com, without a scheme or a port. Write other"

@@ -62,7 +62,7 @@ record FindServerChanges(
       wanted = orderable(withData(inventory, steps.prices()));
       shared =
           failedOrder.isEmpty() && canAffordBalancer(wanted, inventory, steps.prices())
-              ? steps.servers().prepare(true)
+              ? steps.prepare(true)
               : List.of();
     } catch (Failure failure) {
       if (inventory.state() == State.RUNNING
@@ -114,7 +114,7 @@ record FindServerChanges(
         .ifPresent(shortage -> {
           throw shortage;
         });
-    steps.servers().prepare(true);
+    steps.prepare(true);
     return Optional.empty();
   }
 
@@ -261,10 +261,7 @@ record FindServerChanges(
         steps,
         ServerPlan.ofMembers(request.file(), inventory, request.removable()),
         new RemovalGate(consent, true, false),
-        mayBeLockedOut
-                && (inventory.balancer().isPresent() || !OwnLoadBalancer.isWanted(request.file()))
-            ? steps.servers().prepare(true)
-            : List.of(),
+        mayBeLockedOut ? steps.prepare(true) : List.of(),
         provided.lockouts(inventory));
   }
 }

@@ -238,6 +238,11 @@ record ServerChanges(
 
   /** An ordinary plan has its own warning, because it knows the addresses. */
   private Optional<Problem> addressChange() {
+    if (steps.prices().newBalancer().isPresent()) {
+      return inventory
+          .stored()
+          .flatMap(before -> PublicAddresses.change(before, inventory.current(file())));
+    }
     ServerPlan plan = confirmed();
     return inventory.state() == State.RUNNING && !plan.orders().isEmpty()
         ? PublicAddresses.changeOfServers(

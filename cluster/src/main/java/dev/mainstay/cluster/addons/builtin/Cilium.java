@@ -5,6 +5,7 @@ import dev.mainstay.cluster.hosts.ListeningPorts;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NetworkSpec;
 import java.time.Duration;
 import java.util.List;
@@ -66,6 +67,10 @@ public final class Cilium {
             .put("k8sServicePort", ClusterSpec.ENDPOINT_PORT)
             .put("kubeProxyReplacement", !network.hasKubeProxy())
             .put("rollOutCiliumPods", true);
+    // Only its replacement of kube-proxy implements host ports.
+    if (network.hasKubeProxy() && IngressSpec.of(spec).expose().isPresent()) {
+      values.putObject("cni").put("chainingMode", "portmap");
+    }
     // the controller manager assigns each node a part of network.pods
     values.putObject("ipam").put("mode", "kubernetes");
     values.putObject("ipv4").put("enabled", network.pods().of(false).isPresent());

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.autopilot.logbook;
 
+import dev.mainstay.cluster.providers.LoadBalancer;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ClusterFileError;
@@ -141,7 +142,7 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
   }
 
   /**
-   * The same with its local files, and with the placements of servers. Throws {@link
+   * The same with its local files, and with what the provider has reported. Throws {@link
    * Failure.Refused} if a pending edit has made one unavailable.
    */
   public ClusterSpec toPlan(List<Change> changes) {
@@ -161,7 +162,12 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
     if (!applied.delivery().upstream().versions().equals(file.delivery().upstream().versions())) {
       throw pendingEdit("the key `upstream.versions`");
     }
-    return withLogins(Change.apply(changes, applied.with(Placement.KEY, file.get(Placement.KEY))));
+    return withLogins(
+        Change.apply(
+            changes,
+            applied
+                .with(Placement.KEY, file.get(Placement.KEY))
+                .with(LoadBalancer.KEY, file.get(LoadBalancer.KEY))));
   }
 
   private ClusterSpec withLogins(ClusterSpec spec) {

@@ -10,6 +10,7 @@ import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NodeSettings;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
@@ -139,6 +140,10 @@ public final class Preflight {
       checkRoom(node, seen, problems);
       if (seen.kubernetes().foreignNode().isEmpty()) {
         checkPorts(node.isMaster() ? MASTER_PORTS : WORKER_PORTS, seen, problems);
+        // A host port would silently take the connections of the other program.
+        if (IngressSpec.of(spec).isServedBy(node, spec.nodes())) {
+          checkPorts(IngressSpec.PORTS, seen, problems);
+        }
       }
       new HostHazards(spec, seen, problems).check();
       if (seen.os().wantsReboot()) {

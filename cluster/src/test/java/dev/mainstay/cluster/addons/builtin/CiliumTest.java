@@ -7,10 +7,11 @@ import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 final class CiliumTest {
-  private static String relayToleration(String keys) {
+  private static JsonNode values(String keys) {
     ClusterSpec spec =
         ClusterFile.decode(
                 "name: a\nkubernetes: 1.36.8\nmasters: {m1: 192.0.2.1}\nnetwork: {plugin: cilium}\n"
@@ -19,10 +20,18 @@ final class CiliumTest {
                 Path.of("/"))
             .spec()
             .orElseThrow();
-    return JsonMapper.shared()
-        .readTree(Cilium.values(spec))
-        .at("/hubble/relay/tolerations/0/key")
-        .asString("");
+    return JsonMapper.shared().readTree(Cilium.values(spec));
+  }
+
+  @Test
+  void anExposedIngressGetsHostPorts() {
+    assertThat(values("addons: {ingress: {expose: nodes}}").at("/cni/chainingMode").asString())
+        .isEqualTo("portmap");
+    assertThat(values("addons: {ingress: {}}").has("cni")).isFalse();
+  }
+
+  private static String relayToleration(String keys) {
+    return values(keys).at("/hubble/relay/tolerations/0/key").asString("");
   }
 
   @Test

@@ -8,11 +8,13 @@ import dev.mainstay.cluster.hosts.HostSettings;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.hosts.RoundTrips;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Networks;
 import dev.mainstay.model.Problem;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -365,6 +367,30 @@ final class PreflightTest {
                   host.listeners.put(10250, "kubelet");
                 }))
         .containsExactly("port 10250 is already in use by kubelet");
+  }
+
+  @Test
+  void aHostThatServesTheIngressNeedsItsPorts() {
+    ClusterSpec spec =
+        ClusterFile.decode(
+                "name: a\n"
+                    + "kubernetes: 1.36.8\n"
+                    + "masters: {m1: 10.77.0.11}\n"
+                    + "workers: {w1: 10.77.0.21}\n"
+                    + "addons: {ingress: {expose: nodes}}",
+                Path.of("/cluster.yaml"),
+                Path.of("/"))
+            .spec()
+            .orElseThrow();
+    List<FakeHost> hosts = List.of(FakeHost.of(spec, "m1"), FakeHost.of(spec, "w1"));
+    hosts.forEach(host -> host.listeners.put(443, "nginx"));
+    assertThat(
+            Preflight.check(
+                spec,
+                Fixture.facts(hosts.stream().map(FakeHost::facts).toList(), Optional.empty())))
+        .singleElement()
+        .asString()
+        .contains("w1", "port 443 is already in use by nginx");
   }
 
   @Test

@@ -26,6 +26,8 @@ spec:
   {{- if $exposed }}
   # A load balancer must see that one node is healthy before the next one restarts.
   minReadySeconds: {{ if $balancer }}10{{ else }}0{{ end }}
+  # One node takes half a minute, and the timeout of the add-on must suffice for a cluster of any size.
+  updateStrategy: {rollingUpdate: {maxUnavailable: 25%}}
   {{- else }}
   replicas: {{ .Values.replicas }}
   strategy: {rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
