@@ -40,7 +40,7 @@ public sealed interface SecretSource {
       return value.orElseThrow(() ->
           new Failure.InvalidFile(
               ClusterFileError.SECRET_UNAVAILABLE,
-              key + ": the server has no secret named " + name,
+              key + ": the console has no secret named " + name,
               "Add the secret in the settings of the cluster."));
     }
 

@@ -22,7 +22,7 @@ final class HetznerSettingsIT {
       new InitOperation(file)
           .writeForProvider(
               "hetzner", Map.of("url", account.url(), "token", StandIn.TOKEN), directory);
-      assertThat(file).content().contains("type: [small]", "locations: [a, b, c]");
+      assertThat(file).content().contains("type: [small, large]", "locations: [a, b, c]");
       ControlMachine user = new ControlMachine(directory, hosts);
       assertThat(user.create()).isEmpty();
       JsonNode firewall =

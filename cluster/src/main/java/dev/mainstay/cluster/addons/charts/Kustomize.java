@@ -73,7 +73,7 @@ record Kustomize(String kubectl, boolean isAllowed) {
     if (!isAllowed) {
       throw LoadAddons.invalid(
           addon,
-          "the server does not build kustomizations, because they can read its files",
+          "the console does not build kustomizations, because they can read its files",
           "Instead, " + BY_HAND);
     }
     ProcessBuilder builder = new ProcessBuilder(kubectl, "kustomize", directory.toString());

@@ -46,7 +46,7 @@ public final class Searches {
             Problem.warning(
                 AutopilotError.AUTOPILOT_RANGE_NOT_ALLOWED,
                 "autopilot.addresses",
-                "the server may not search " + range,
+                "the console may not search " + range,
                 "Ask an admin to allow the range. Until then, autopilot replaces no node."));
   }
 
