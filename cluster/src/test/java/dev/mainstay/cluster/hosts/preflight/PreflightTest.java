@@ -373,11 +373,13 @@ final class PreflightTest {
   void aHostThatServesTheIngressNeedsItsPorts() {
     ClusterSpec spec =
         ClusterFile.decode(
-                "name: a\n"
-                    + "kubernetes: 1.36.8\n"
-                    + "masters: {m1: 10.77.0.11}\n"
-                    + "workers: {w1: 10.77.0.21}\n"
-                    + "addons: {ingress: {expose: nodes}}",
+                """
+                name: a
+                kubernetes: 1.36.8
+                masters: {m1: 10.77.0.11}
+                workers: {w1: 10.77.0.21}
+                addons: {ingress: {expose: nodes}}
+                """,
                 Path.of("/cluster.yaml"),
                 Path.of("/"))
             .spec()
