@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The life of the example shop, from an empty account, while a customer keeps ordering. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init") // the first test sets the customer
 final class ShopE2E {
   private static final String OLD_PATCH = "1.36.3";
   private static final String CLASSIC = "classic.example.test";
@@ -164,7 +165,8 @@ final class ShopE2E {
         "https-certificate-failing "
             + Customer.DOMAIN
             + " its certificate expires at .*connection refused");
-    assertThat(served().getSubjectX500Principal().getName()).isEqualTo("CN=old");
+    X509Certificate old = served();
+    assertThat(old.getSubjectX500Principal().getName()).isEqualTo("CN=old");
 
     cluster.on("services", "nft delete table inet off");
     // This ends the wait of 15 minutes.
@@ -172,7 +174,7 @@ final class ShopE2E {
     await()
         .atMost(Duration.ofMinutes(4))
         .pollInterval(Duration.ofSeconds(1))
-        .until(() -> served().getNotBefore().after(first.getNotBefore()));
+        .until(() -> !Set.of(first, old).contains(served()));
     Customer.Report report = report("renewal");
     assertThat(report.pages().failed()).isEmpty();
     assertThat(report.orders().failed()).isEmpty();
