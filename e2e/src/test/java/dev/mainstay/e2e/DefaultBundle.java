@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Provides the default bundle before the first test class. Integration tests need none. */
+/** Provides the default bundle before the first end-to-end class. Other tests need none. */
 public final class DefaultBundle implements BeforeAllCallback {
   /** Every node has this image. It contains busybox, so tests use it for their own pods. */
   static final String FLANNEL_IMAGE =
@@ -29,7 +29,7 @@ public final class DefaultBundle implements BeforeAllCallback {
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    if (!context.getRequiredTestClass().getName().endsWith("IT")) {
+    if (context.getRequiredTestClass().getName().endsWith("E2E")) {
       of(VERSION);
     }
   }
