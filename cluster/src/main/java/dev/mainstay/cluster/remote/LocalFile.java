@@ -7,10 +7,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Reads a file that the cluster file names, to copy it to hosts. */
 public final class LocalFile {
   private static final int MAX_BYTES = 4 << 20;
+
+  private static final Pattern CERTIFICATE =
+      Pattern.compile("-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\\s]+-----END CERTIFICATE-----");
 
   private LocalFile() {}
 
@@ -35,6 +40,27 @@ public final class LocalFile {
           "cannot read " + file + ": " + FileErrors.reason(unreadable),
           "Nothing was changed. Check the path and the permissions of the file.");
     }
+  }
+
+  /**
+   * Only its certificates, because the file may also contain a private key.
+   *
+   * @throws Failure.InvalidFile if it is unreadable or has none
+   */
+  public static String certificates(Path file) {
+    String text =
+        CERTIFICATE
+            .matcher(read(file).replace("\r", ""))
+            .results()
+            .map(found -> found.group() + "\n")
+            .collect(Collectors.joining());
+    if (text.isEmpty()) {
+      throw new Failure.InvalidFile(
+          ClusterFileError.REFERENCED_FILE_UNUSABLE,
+          file + " contains no certificate in PEM format",
+          "Nothing was changed. To convert a DER file, run `openssl x509 -inform der -in FILE`.");
+    }
+    return text;
   }
 
   /**

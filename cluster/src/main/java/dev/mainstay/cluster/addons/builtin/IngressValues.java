@@ -1,27 +1,20 @@
 package dev.mainstay.cluster.addons.builtin;
 
 import dev.mainstay.cluster.providers.LoadBalancer;
+import dev.mainstay.cluster.remote.LocalFile;
 import dev.mainstay.model.BuiltInAddon;
-import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.Failure;
 import dev.mainstay.model.IngressSpec;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** The values of the ingress that follow from the cluster file, and from the load balancer. */
 final class IngressValues {
   private IngressValues() {}
 
-  static Map<String, Object> of(ClusterSpec spec, int replicas) throws IOException {
+  static Map<String, Object> of(ClusterSpec spec, int replicas) {
     IngressSpec ingress = IngressSpec.of(spec);
     boolean hasMetalLb = spec.has(BuiltInAddon.LOAD_BALANCER);
     Map<String, Object> values = new TreeMap<>();
@@ -40,9 +33,7 @@ final class IngressValues {
             List.of(new TreeMap<>(Map.of("operator", "Exists", "effect", "NoSchedule"))));
       }
     }
-    if (ingress.https().isPresent()) {
-      values.put("acme", acme(ingress.https().get()));
-    }
+    ingress.https().ifPresent(https -> values.put("acme", acme(https)));
     return values;
   }
 
@@ -70,8 +61,8 @@ final class IngressValues {
     return values;
   }
 
-  private static Map<String, Object> acme(IngressSpec.Https https) throws IOException {
-    String ca = https.ca().isPresent() ? certificates(https.ca().get()) : "";
+  private static Map<String, Object> acme(IngressSpec.Https https) {
+    String ca = https.ca().map(LocalFile::certificates).orElse("");
     return new TreeMap<>(
         Map.of(
             "email",
@@ -82,22 +73,5 @@ final class IngressValues {
             ca,
             "domains",
             https.domains()));
-  }
-
-  /** Only the certificates reach the cluster, even if the file also has a key. */
-  private static String certificates(Path file) throws IOException {
-    String pem =
-        Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
-            .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
-            .results()
-            .map(block -> block.group() + "\n")
-            .collect(Collectors.joining());
-    if (pem.isEmpty()) {
-      throw new Failure.InvalidFile(
-          ClusterFileError.REFERENCED_FILE_UNUSABLE,
-          "addons.ingress.https.ca: " + file + " has no certificate",
-          "Save the CA certificate in the PEM format.");
-    }
-    return pem;
   }
 }

@@ -4,7 +4,6 @@ import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.LocalFile;
-import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings.ContainerdSettings;
 import dev.mainstay.model.Failure;
@@ -17,8 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -32,9 +29,6 @@ public final class RegistryCredentials {
    * file.
    */
   static final String LOGINS = HostPaths.REGISTRY_CREDENTIALS + "/logins.toml";
-
-  private static final Pattern CERTIFICATE =
-      Pattern.compile("-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\\s]+-----END CERTIFICATE-----");
 
   private RegistryCredentials() {}
 
@@ -60,7 +54,7 @@ public final class RegistryCredentials {
                 registry.ca().stream(),
                 registry.client().map(RegistrySpec.Client::certificate).stream()))
         .distinct()
-        .forEach(RegistryCredentials::readCertificates);
+        .forEach(LocalFile::certificates);
   }
 
   /**
@@ -145,25 +139,8 @@ public final class RegistryCredentials {
     return sources;
   }
 
-  /** Copies only the certificates, because the file may also contain a private key. */
   private static HostFile certificates(String path, Path file) {
-    return new HostFile(path, "644", readCertificates(file));
-  }
-
-  private static String readCertificates(Path file) {
-    String text =
-        CERTIFICATE
-            .matcher(LocalFile.read(file).replace("\r", ""))
-            .results()
-            .map(found -> found.group() + "\n")
-            .collect(Collectors.joining());
-    if (text.isEmpty()) {
-      throw new Failure.InvalidFile(
-          ClusterFileError.REFERENCED_FILE_UNUSABLE,
-          file + " contains no certificate in PEM format",
-          "Nothing was changed. To convert a DER file, run `openssl x509 -inform der -in FILE`.");
-    }
-    return text;
+    return new HostFile(path, "644", LocalFile.certificates(file));
   }
 
   private static HostFile logins(ContainerdSettings settings, Map<String, String> environment) {
