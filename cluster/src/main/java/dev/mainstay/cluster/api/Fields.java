@@ -23,6 +23,11 @@ public final class Fields {
         .orElse(MissingNode.getInstance());
   }
 
+  /** Whether the condition {@code Ready} of a pod or a Node is true. */
+  public static boolean isReady(JsonNode object) {
+    return text(condition(object, "Ready"), "/status").equals("True");
+  }
+
   /** The text at a JSON pointer; empty if there is none. */
   public static String text(JsonNode object, String pointer) {
     return object.at(pointer).asString("");

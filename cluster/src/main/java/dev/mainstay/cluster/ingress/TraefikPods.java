@@ -20,8 +20,7 @@ record TraefikPods(JsonNode list) {
 
   /** Why Traefik does not serve on {@code node}; empty if it is ready. */
   Optional<String> problem(String node) {
-    if (on(node)
-        .anyMatch(pod -> Fields.text(Fields.condition(pod, "Ready"), "/status").equals("True"))) {
+    if (on(node).anyMatch(Fields::isReady)) {
       return Optional.empty();
     }
     return Optional.of(

@@ -51,8 +51,7 @@ public final class Pods {
 
   /** It also applies to a Node. */
   public static boolean isReady(JsonNode object) {
-    return Fields.text(Fields.condition(object, "Ready"), "/status").equals("True")
-        && !isTerminating(object);
+    return Fields.isReady(object) && !isTerminating(object);
   }
 
   public static boolean isTerminating(JsonNode object) {

@@ -61,7 +61,7 @@ record SpreadDns(Duration timeout) implements RunnableAction {
     List<JsonNode> pods =
         items(api, PODS)
             .filter(pod -> !pod.path("metadata").has("deletionTimestamp"))
-            .sorted(Comparator.comparing(SpreadDns::isReady))
+            .sorted(Comparator.comparing(Fields::isReady))
             .toList();
     Set<String> nodes =
         pods.stream().map(pod -> pod.at("/spec/nodeName").asString("")).collect(Collectors.toSet());
@@ -95,9 +95,5 @@ record SpreadDns(Duration timeout) implements RunnableAction {
   private static Stream<JsonNode> items(KubeClient api, ApiRequest list)
       throws InterruptedException {
     return Fields.items(api.tryGet(list));
-  }
-
-  private static boolean isReady(JsonNode pod) {
-    return Fields.text(Fields.condition(pod, "Ready"), "/status").equals("True");
   }
 }

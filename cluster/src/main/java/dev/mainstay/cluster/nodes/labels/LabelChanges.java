@@ -30,7 +30,7 @@ public final class LabelChanges {
   private static final String OF_A_ROLE =
       "node-role[.]kubernetes[.]io/(control-plane|master|worker)([=:].*)?";
 
-  /** What kubelet, kubeadm and controllers put on each node themselves. */
+  /** What kubelet, kubeadm, controllers and a removal put on a node themselves. */
   private static final Set<String> NOT_CARRIED =
       Set.of(
           "kubernetes.io/hostname",
@@ -38,6 +38,7 @@ public final class LabelChanges {
           "kubernetes.io/os",
           "node.kubernetes.io/instance-type",
           "node.kubernetes.io/exclude-from-external-load-balancers",
+          IngressSpec.LEAVING,
           MASTER);
 
   private LabelChanges() {}
@@ -213,10 +214,7 @@ public final class LabelChanges {
           // the cloud controller sets the location of the new machine
           boolean isLocation =
               CloudNodes.areUsed(spec) && key.matches("(topology|failure-domain)[.].*");
-          if (!NOT_CARRIED.contains(key)
-              && !key.equals(IngressSpec.LEAVING)
-              && !key.startsWith("beta.kubernetes.io/")
-              && !isLocation) {
+          if (!NOT_CARRIED.contains(key) && !key.startsWith("beta.kubernetes.io/") && !isLocation) {
             labels.put(key, value);
           }
         });
