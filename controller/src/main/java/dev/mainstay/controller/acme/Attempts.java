@@ -53,7 +53,7 @@ public record Attempts(int failures, long next, boolean awaitsRoute, String erro
     return now < next && next < now + PLAUSIBLE;
   }
 
-  /** After a test that has failed, and that did not lead to an order. */
+  /** Records a failed test of the route, after which no order was placed. */
   Attempts notRouted(long now, String why) {
     return new Attempts(
         failures, awaitsRoute ? next : now + FIRST_WAIT, true, failures == 0 ? why : error);

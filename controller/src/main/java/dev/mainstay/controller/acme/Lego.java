@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs lego in a {@code directory} that only root can read, and that the caller deletes. */
+/** Runs lego in a {@code directory} that only the agent can read, and that the caller deletes. */
 record Lego(Path directory, AcmeSettings settings, InetSocketAddress listener) {
   static final Duration TIMEOUT = Duration.ofMinutes(3);
 

@@ -4,7 +4,8 @@ directory=/run/mainstay-acme
 
 [ -e /etc/kubernetes/pki/ca.key ] && [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ] || exit 0
 rm -rf $directory
-# The agent answers requests from the internet, so it must not read the keys of the cluster. Neither distributions nor systemd assign this ID.
+# The agent answers requests from the internet, so it must not read the keys of the cluster.
+# Neither distributions nor systemd assign this ID.
 user=61000
 mkdir -m 700 $directory
 chown $user:$user $directory
