@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -88,12 +89,20 @@ public abstract class StandIn implements AutoCloseable {
   volatile boolean failsTasks;
   int nextId = 100;
 
+  /** Requests are answered one at a time. */
+  private final ReentrantLock turn = new ReentrantLock(true);
+
   private HttpServer http;
 
   StandIn(Machines machines) throws IOException {
     this.machines = machines;
     System.setProperty("sun.net.httpserver.nodelay", "true");
     http = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    listen();
+  }
+
+  private void listen() {
+    http.setExecutor(Thread::startVirtualThread);
     http.createContext("/", this::serve);
     http.start();
   }
@@ -117,8 +126,7 @@ public abstract class StandIn implements AutoCloseable {
   public void moveTo(HttpsServer secure) {
     close();
     http = secure;
-    http.createContext("/", this::serve);
-    http.start();
+    listen();
   }
 
   public String url() {
@@ -180,17 +188,26 @@ public abstract class StandIn implements AutoCloseable {
 
   /** Deletes a server without Mainstay. */
   public void lose(String node) {
-    delete(vm(node));
+    Vm vm = vm(node);
+    machines.delete(vm.name);
+    vms.remove(vm.id);
   }
 
+  /** Deleting a playground host takes seconds, so other requests are answered meanwhile. */
   void delete(Vm vm) {
     if (!failsTasks) {
-      machines.delete(vm.name);
+      turn.unlock();
+      try {
+        machines.delete(vm.name);
+      } finally {
+        turn.lock();
+      }
       vms.remove(vm.id);
     }
   }
 
   private void serve(HttpExchange exchange) throws IOException {
+    turn.lock();
     try (exchange) {
       URI uri = exchange.getRequestURI();
       Request request =
@@ -200,14 +217,14 @@ public abstract class StandIn implements AutoCloseable {
               Objects.requireNonNullElse(uri.getRawQuery(), ""),
               new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.ISO_8859_1));
       requests.add(request);
+      int number = requests.size();
       int before = vms.size();
       Optional<Refusal> refusal =
-          requests.size() > killAt
-                  || !exchange.getRequestHeaders().getFirst("Authorization").endsWith(TOKEN)
+          number > killAt || !exchange.getRequestHeaders().getFirst("Authorization").endsWith(TOKEN)
               ? Optional.of(Refusal.UNAUTHORIZED)
               : refusesRequest.get();
       Response response = refusal.isPresent() ? refuse(refusal.get()) : answer(request);
-      if (requests.size() == killAt) {
+      if (number == killAt) {
         response = refuse(Refusal.UNAUTHORIZED);
       }
       if (!losesAnswersToOrders || vms.size() <= before) {
@@ -219,6 +236,8 @@ public abstract class StandIn implements AutoCloseable {
     } catch (RuntimeException bug) {
       System.out.println("e2e: the stand-in failed: " + bug);
       throw bug;
+    } finally {
+      turn.unlock();
     }
   }
 
