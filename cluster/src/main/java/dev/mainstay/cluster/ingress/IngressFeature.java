@@ -91,7 +91,9 @@ public final class IngressFeature implements Feature {
             .phase(
                 LEAVE, "stop serving the ingress on the drained nodes", Milestone.SERVERS_RELEASED),
         new PlanTask(Section.WORKLOADS, IngressFeature::returnNodes)
-            .phase(RETURN, "serve the ingress again"));
+            .phase(RETURN, "serve the ingress again"),
+        new PlanTask(Section.AFTER_ADDONS, AddTarget::plan)
+            .phase(AddTarget.PHASE, "add nodes to the load balancer"));
   }
 
   private static void leave(Planning plan) {

@@ -52,6 +52,8 @@ public enum StepReason implements ClusterReason {
   ADDON_UNFINISHED(Autonomy.NEVER),
   /** An add-on is installed, but is no longer in the file. */
   ADDON_UNWANTED(Autonomy.NEVER),
+  /** A node that serves the ingress is not a target of the load balancer. */
+  TARGET_MISSING(Autonomy.NEVER),
   /** No host knows a nameserver, and CoreDNS would not start. */
   NO_NAMESERVER(Autonomy.ALWAYS),
   /** All pods of the cluster's DNS are on one node, though others could have some. */

@@ -72,13 +72,6 @@ public record FirstBoot(
       run(server, LASTING, "disabling cloud-init", "servers/disable-cloud-init");
       servers.ejectSeed(server);
     }
-    try {
-      new OwnLoadBalancer(servers).add(server);
-    } catch (Failure failure) {
-      // The node is useful anyway, and may be part of a repair.
-      progress.warn(
-          "it is not a target of the load balancer until the next apply: " + failure.what());
-    }
     return servers.label(server, Labels.FIRST_KEY, "");
   }
 

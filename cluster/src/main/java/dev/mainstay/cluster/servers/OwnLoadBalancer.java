@@ -11,10 +11,10 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.IngressSpec;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,58 +48,41 @@ public record OwnLoadBalancer(OwnServers servers) {
             () -> unsupported("the provider offers no load balancer for " + targets + " targets"));
   }
 
-  /**
-   * Completes it, or creates the one that a plan has {@code priced}. Returns a phrase for each
-   * change.
-   */
-  List<String> prepare(Optional<Offer> priced, boolean isDryRun) throws InterruptedException {
+  /** Completes it, or creates the one that a plan has {@code priced}. Returns the change. */
+  Optional<String> prepare(Optional<Offer> priced, boolean isDryRun) throws InterruptedException {
     if (!isWanted(servers.file())) {
-      return List.of();
+      return Optional.empty();
     }
-    List<String> changes = new ArrayList<>();
     Optional<LoadBalancer> balancer = find();
-    if (balancer.isEmpty() && priced.isEmpty()) {
-      return List.of();
+    if (balancer.map(LoadBalancer::isComplete).orElse(priced.isEmpty())) {
+      return Optional.empty();
     }
-    if (balancer.filter(LoadBalancer::isComplete).isEmpty()) {
-      Offer offer = priced.isPresent() ? priced.get() : offer();
-      changes.add(
-          balancer.isPresent()
-              ? "restore the listeners and the network of the load balancer"
-              : "create a load balancer for HTTP and HTTPS ("
-                  + new Prices(List.of(offer)).describe(offer)
-                  + ")");
-      if (!isDryRun) {
-        balancer = Optional.of(provide(offer));
-      }
+    Offer offer = priced.isPresent() ? priced.get() : offer();
+    if (!isDryRun) {
+      provide(offer);
     }
-    for (Server server : servers.provider().servers(servers.file().name().value())) {
-      if (Labels.isReady(server) && !Labels.isLeaving(server) && isMissing(server, balancer)) {
-        changes.add("add " + Labels.node(server) + " to the load balancer");
-        if (!isDryRun) {
-          api().addTarget(balancer.orElseThrow(), servers.current(server));
-        }
-      }
-    }
-    return changes;
+    return Optional.of(
+        balancer.isPresent()
+            ? "restore the listeners and the network of the load balancer"
+            : "create a load balancer for HTTP and HTTPS ("
+                + new Prices(List.of(offer)).describe(offer)
+                + ")");
   }
 
-  /**
-   * Makes a new server a target if it will serve the ingress. It gets requests once it is healthy.
-   */
-  void add(Server server) throws InterruptedException {
-    if (isWanted(servers.file()) && isMissing(server, Optional.empty())) {
-      Optional<LoadBalancer> balancer = find();
-      if (balancer.isPresent() && isMissing(server, balancer)) {
-        api().addTarget(balancer.get(), server);
-      }
+  /** Makes the server of {@code node} a target, and returns false if it already is one. */
+  public boolean add(NodeSpec node) throws InterruptedException {
+    LoadBalancer balancer =
+        find().orElseThrow(() -> ProviderFailures.unavailable("it lists no load balancer"));
+    Server server =
+        servers
+            .serverOf(node)
+            .orElseThrow(
+                () -> ProviderFailures.unavailable("it lists no server of " + node.name()));
+    if (balancer.targets().containsKey(server.id())) {
+      return false;
     }
-  }
-
-  private boolean isMissing(Server server, Optional<LoadBalancer> balancer) {
-    return Labels.belongsTo(server, servers.clusterId())
-        && NodeGroups.groupOf(servers.file(), Labels.node(server)).filter(this::serves).isPresent()
-        && balancer.filter(found -> found.targets().containsKey(server.id())).isEmpty();
+    api().addTarget(balancer, servers.current(server));
+    return true;
   }
 
   private boolean serves(NodeGroup group) {
@@ -108,7 +91,7 @@ public record OwnLoadBalancer(OwnServers servers) {
         .isServedBy(group.template(), NodeGroups.withoutServers(file).nodes());
   }
 
-  private LoadBalancer provide(Offer offer) throws InterruptedException {
+  private void provide(Offer offer) throws InterruptedException {
     api()
         .provide(
             new LoadBalancers.Order(
@@ -121,9 +104,8 @@ public record OwnLoadBalancer(OwnServers servers) {
                 "/ping"));
     Backoff backoff = new Backoff(TIMEOUT);
     do {
-      Optional<LoadBalancer> balancer = find().filter(LoadBalancer::isComplete);
-      if (balancer.isPresent()) {
-        return balancer.get();
+      if (find().filter(LoadBalancer::isComplete).isPresent()) {
+        return;
       }
     } while (backoff.pause());
     throw ProviderFailures.unavailable(

@@ -182,15 +182,19 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
     return current.withLabels(labels);
   }
 
+  /** Empty if the listing does not have it. */
+  Optional<Server> serverOf(NodeSpec node) throws InterruptedException {
+    return provider.servers(file.name().value()).stream()
+        .filter(one -> Labels.belongsTo(one, clusterId) && Member.of(node).runsOn(one))
+        .findFirst();
+  }
+
   /**
    * True once the provider reports that the server of {@code node} is off or no longer exists. A
    * server that is only missing from the listing may still run.
    */
   public boolean powerOff(NodeSpec node) throws InterruptedException {
-    Optional<Server> server =
-        provider.servers(file.name().value()).stream()
-            .filter(one -> Labels.belongsTo(one, clusterId) && Member.of(node).runsOn(one))
-            .findFirst();
+    Optional<Server> server = serverOf(node);
     if (server.isPresent()) {
       provider.powerOff(current(server.get()));
       await(

@@ -102,7 +102,7 @@ public record ServerSteps(OwnServers servers, Prices prices) {
   /** Creates or corrects the shared resources, and returns a phrase for each change. */
   public List<String> prepare(boolean isDryRun) throws InterruptedException {
     List<String> changes = new ArrayList<>(servers.prepare(isDryRun));
-    changes.addAll(new OwnLoadBalancer(servers).prepare(prices.newBalancer(), isDryRun));
+    new OwnLoadBalancer(servers).prepare(prices.newBalancer(), isDryRun).ifPresent(changes::add);
     return changes;
   }
 

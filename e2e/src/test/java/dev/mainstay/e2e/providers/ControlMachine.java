@@ -1,5 +1,6 @@
 package dev.mainstay.e2e.providers;
 
+import dev.mainstay.cluster.servers.OwnLoadBalancer;
 import dev.mainstay.cluster.servers.OwnServers;
 import dev.mainstay.cluster.servers.ProviderTypes;
 import dev.mainstay.cluster.servers.ServersFeature;
@@ -9,6 +10,7 @@ import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.ApplyRequest;
@@ -93,6 +95,11 @@ record ControlMachine(Path directory, SimulatedHosts hosts) {
   OwnServers servers() {
     ClusterSpec spec = located();
     return new OwnServers(ProviderTypes.of(spec), spec, spec.get(NodeGroups.KEY).id());
+  }
+
+  /** Does what an apply does when the Traefik of {@code node} is ready. */
+  boolean addTarget(String node) throws InterruptedException {
+    return new OwnLoadBalancer(servers()).add(located().node(new NodeName(node)).orElseThrow());
   }
 
   List<String> warnings() {

@@ -63,13 +63,15 @@ final class HetznerIngressIT {
         .contains("create a load balancer", "basic in a, 5.40 EUR a month");
     assertThat(plan.notes().toString()).contains("0.00 EUR before, 21.90 EUR after");
     assertThat(user.create()).isEmpty();
-    assertThat(targets()).containsExactlyInAnyOrder("w1.demo.internal", "w2.demo.internal");
+    assertThat(targets()).as("targets without Traefik").isEmpty();
+    assertThat(user.addTarget("w2")).isTrue();
+    assertThat(user.addTarget("w2")).isFalse();
     assertThat(user.creation().plan().plan().isEmpty()).isTrue();
     assertThat(account.resources.values().toString()).doesNotContain("\"port\":\"443\"");
 
     assertThat(user("", 3, "expose: provider").create()).isEmpty();
     assertThat(balancers()).hasSize(1);
-    assertThat(targets()).hasSize(3);
+    assertThat(targets()).containsExactly("w2.demo.internal");
 
     assertThat(user("", 3, "").warnings()).contains("load-balancer-unused provider");
     Proposal destruction = new DestroyOperation(user.cluster()).plan();
@@ -89,7 +91,7 @@ final class HetznerIngressIT {
         .contains("[monthly-limit-exceeded]");
     assertThat(balancers()).isEmpty();
     assertThat(user("\n  maxMonthly: 17", 1, "expose: provider").create()).isEmpty();
-    assertThat(targets()).containsExactly("w1.demo.internal");
+    assertThat(balancers()).hasSize(1);
   }
 
   @Test
@@ -98,7 +100,7 @@ final class HetznerIngressIT {
     assertThat(user.create()).isEmpty();
     ObjectNode balancer = balancers().getFirst();
     ObjectNode before = balancer.deepCopy();
-    balancer.remove(List.of("network", "targets"));
+    balancer.remove("network");
     balancer.withArrayProperty("services").remove(1);
     ((ObjectNode) balancer.at("/services/0")).put("proxyprotocol", false);
     assertThat(user.create()).isEmpty();
@@ -106,39 +108,14 @@ final class HetznerIngressIT {
   }
 
   @Test
-  void aRunThatIsKilledAtAnyChangeOfTheLoadBalancerResumesWithOne() throws Exception {
+  void aRunThatIsKilledAfterItHasOrderedTheLoadBalancerResumesWithThatOne() throws Exception {
     ControlMachine user = user("", 1, "expose: provider");
-    for (String path : List.of("/load_balancers", "/add_target")) {
-      int start = account.requests.size();
-      account.refusesRequest =
-          () ->
-              Optional.of(StandIn.Refusal.UNAUTHORIZED)
-                  .filter(_ ->
-                      account.requests.stream()
-                          .limit(account.requests.size() - 1)
-                          .skip(start)
-                          .anyMatch(request ->
-                              request.method().equals("POST") && request.path().endsWith(path)));
-      assertThat(user.create()).contains("unauthorized");
-    }
+    account.refusesRequest =
+        () -> Optional.of(StandIn.Refusal.UNAUTHORIZED).filter(_ -> !balancers().isEmpty());
+    assertThat(user.create()).contains("unauthorized");
     account.refusesRequest = Optional::empty;
     assertThat(user.create()).isEmpty();
     assertThat(balancers()).hasSize(1);
-    assertThat(targets()).containsExactly("w1.demo.internal");
-  }
-
-  @Test
-  void aServerThatTheLoadBalancerRefusesIsReadyAndIsAddedLater() throws Exception {
-    ControlMachine user = user("", 1, "expose: provider");
-    account.refusesRequest =
-        () ->
-            Optional.of(StandIn.Refusal.UNAUTHORIZED)
-                .filter(_ -> account.requests.getLast().path().endsWith("/add_target"));
-    assertThat(user.create()).isEmpty();
-    assertThat(targets()).isEmpty();
-    account.refusesRequest = Optional::empty;
-    assertThat(user.create()).isEmpty();
-    assertThat(targets()).containsExactly("w1.demo.internal");
   }
 
   @Test

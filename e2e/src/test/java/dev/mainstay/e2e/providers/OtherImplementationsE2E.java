@@ -98,14 +98,14 @@ final class OtherImplementationsE2E {
   void theOfficialClientOrdersAndReadsTheSameLoadBalancer() throws Exception {
     try (HetznerStandIn ours = new HetznerStandIn(hosts);
         HetznerStandIn theirs = new HetznerStandIn(hosts)) {
-      assertThat(
-              new ControlMachine(directory, hosts)
-                  .with(
-                      ours.key(directory),
-                      "type: small, locations: a, image: debian-12",
-                      "masters: 1\naddons: {ingress: {expose: provider}}")
-                  .create())
-          .isEmpty();
+      ControlMachine user =
+          new ControlMachine(directory, hosts)
+              .with(
+                  ours.key(directory),
+                  "type: small, locations: a, image: debian-12",
+                  "masters: 1\naddons: {ingress: {expose: provider}}");
+      assertThat(user.create()).isEmpty();
+      user.addTarget("m1");
       theirs.vms.putAll(ours.vms);
       String read =
           python(

@@ -235,6 +235,7 @@ record FindServerChanges(
             StepReason.JOIN_UNFINISHED,
             StepReason.MASTER_NOT_FINISHED,
             StepReason.LABELS_DIFFER,
+            StepReason.TARGET_MISSING,
             StepReason.ADDON_DIFFERS,
             StepReason.ADDON_UNWANTED);
     try {
