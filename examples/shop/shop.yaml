@@ -9,8 +9,15 @@ spec:
     metadata:
       labels: {app: shop}
     spec:
+      # A pod waits for a third node, because Kubernetes would never move it there later.
       topologySpreadConstraints:
-        - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: shop}}}
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          minDomains: 3
+          whenUnsatisfiable: DoNotSchedule
+          nodeTaintsPolicy: Honor
+          labelSelector: {matchLabels: {app: shop}}
+          matchLabelKeys: [pod-template-hash]
       containers:
         - name: shop
           image: example.com/shop:1

@@ -107,6 +107,9 @@ final class Shop implements AutoCloseable {
           assertThat(database("readyInstances")).as("ready instances").isEqualTo("3");
           assertThat(kubectl("-n shop get deployment shop -o jsonpath={.status.readyReplicas}"))
               .isEqualTo("3");
+          assertThat(
+                  kubectl("-n shop get pods -l app=shop -o jsonpath={..nodeName}").split(" ", -1))
+              .doesNotHaveDuplicates();
           assertThat(cluster.status().at("/etcd/healthy").asInt())
               .as("healthy etcd members")
               .isEqualTo(3);

@@ -75,7 +75,7 @@ final class ShopE2E {
     shop.setRecord(Customer.DOMAIN, address);
     shop.kubectl("-n shop create ingress classic --rule '" + CLASSIC + "/*=shop:80'");
     shop.awaitRedundancy(Duration.ofMinutes(6));
-    createOldCertificate();
+    createOldCertificate("old", Customer.DOMAIN);
     customer = new Customer(address, shop.file("pebble-root.pem"), shop.file("old.pem"));
     for (String domain : List.of(Customer.DOMAIN, CLASSIC)) {
       awaitPage(customer, domain);
@@ -129,20 +129,37 @@ final class ShopE2E {
     }
   }
 
-  /** The customer trusts this certificate, which has only a day left. */
-  private void createOldCertificate() {
+  /** Uses the objects that cert-manager creates. */
+  @Test
+  @Order(3)
+  void aWildcardFromAnotherIssuerServesOnlyTheOtherNames() throws Exception {
+    X509Certificate own = served();
+    createOldCertificate("wildcard", "*.example.test");
+    shop.apply(
+        "{apiVersion: v1, kind: Secret, metadata: {name: wildcard, namespace: shop}, type: kubernetes.io/tls, data: %s}"
+            .formatted(secretData("wildcard")));
+    shop.kubectl("-n shop create ingress other --rule 'other.example.test/*=shop:80,tls=wildcard'");
+    try (Customer other = new Customer(shop.address(BALANCER), shop.file("wildcard.pem"))) {
+      awaitPage(other, "other.example.test");
+    }
+    assertThat(served()).isEqualTo(own);
+  }
+
+  /** Writes {@code NAME.pem} and {@code NAME.key}. The certificate has only a day left. */
+  private void createOldCertificate(String name, String domain) {
     Program.local(
         "bash",
         "-ec",
         """
         cd "$0"
-        "$1/bin/keytool" -genkeypair -keyalg EC -dname CN=old -ext "san=dns:$2" -startdate -89d -validity 90 -keystore old.p12 -storepass secret
-        openssl pkcs12 -in old.p12 -passin pass:secret -nokeys | openssl x509 > old.pem
-        openssl pkcs12 -in old.p12 -passin pass:secret -nocerts -nodes | openssl pkey > old.key
+        "$1/bin/keytool" -genkeypair -keyalg EC -dname "CN=$2" -ext "san=dns:$3" -startdate -89d -validity 90 -keystore "$2.p12" -storepass secret
+        openssl pkcs12 -in "$2.p12" -passin pass:secret -nokeys | openssl x509 > "$2.pem"
+        openssl pkcs12 -in "$2.p12" -passin pass:secret -nocerts -nodes | openssl pkey > "$2.key"
         """,
         shop.file("").toString(),
         System.getProperty("java.home"),
-        Customer.DOMAIN);
+        name,
+        domain);
   }
 
   private X509Certificate served() throws IOException {
@@ -150,7 +167,7 @@ final class ShopE2E {
   }
 
   @Test
-  @Order(3)
+  @Order(4)
   void aCertificateIsRenewedWithoutAFailedRequestAndAFailureHasItsCause() throws Exception {
     X509Certificate first = served();
     customer.start();
@@ -159,8 +176,7 @@ final class ShopE2E {
         "nft add table inet off; nft add chain inet off input '{ type filter hook input priority 0;"
             + " }'; nft add rule inet off input tcp dport 14000 reject");
     shop.kubectl(
-        "-n traefik patch secret %s -p '{\"data\": {\"tls.crt\": \"%s\", \"tls.key\": \"%s\"}}'"
-            .formatted(SECRET, base64("old.pem"), base64("old.key")));
+        "-n traefik patch secret %s -p '{\"data\": %s}'".formatted(SECRET, secretData("old")));
     shop.awaitProblems(
         "https-certificate-failing "
             + Customer.DOMAIN
@@ -180,6 +196,11 @@ final class ShopE2E {
     assertThat(report.orders().failed()).isEmpty();
   }
 
+  private String secretData(String name) throws IOException {
+    return "{\"tls.crt\": \"%s\", \"tls.key\": \"%s\"}"
+        .formatted(base64(name + ".pem"), base64(name + ".key"));
+  }
+
   private String base64(String file) throws IOException {
     return Base64.getEncoder().encodeToString(Files.readAllBytes(shop.file(file)));
   }
@@ -197,7 +218,7 @@ final class ShopE2E {
   }
 
   @Test
-  @Order(4)
+  @Order(5)
   void largerServersFailRequestsOnlyInASwitchover() throws IOException {
     String address = shop.address(BALANCER);
     applyUnderLoad("larger servers", "type: small", "type: large");
@@ -206,7 +227,7 @@ final class ShopE2E {
   }
 
   @Test
-  @Order(5)
+  @Order(6)
   void aPatchReleaseFailsRequestsOnlyInASwitchover() throws IOException {
     applyUnderLoad(
         "patch release", "kubernetes: " + OLD_PATCH, "kubernetes: " + DefaultBundle.VERSION);
@@ -231,7 +252,7 @@ final class ShopE2E {
   }
 
   @Test
-  @Order(6)
+  @Order(7)
   void theWorkerOfThePrimaryAndThenAMasterLosePowerWithNobodyPresent() throws IOException {
     Program.Running autopilot = cluster.program.start(cluster.with("autopilot", "-v"));
     try {
@@ -288,7 +309,7 @@ final class ShopE2E {
   }
 
   @Test
-  @Order(7)
+  @Order(8)
   void aDestroyedClusterGetsItsOrdersAndItsKeysFromTheBucket() throws Exception {
     X509Certificate certificate = served();
     String readAccount = "-n traefik get secret acme-account -o jsonpath={.data.key}";
@@ -305,9 +326,9 @@ final class ShopE2E {
     cluster.succeeds("apply", "--yes", "--only", "servers/create");
     cluster.succeeds(
         "etcd", "restore", "latest", "--identity", shop.file("etcd.key").toString(), "--yes");
-    shop.kubectl("-n shop delete clusters.postgresql.cnpg.io db");
-    cluster.succeeds("apply", "--yes");
     cluster.succeeds("volumes", "restore", claim, "--as", "shop/dump", "--yes");
+    shop.kubectl("-n shop delete cluster/db deployment/shop");
+    cluster.succeeds("apply", "--yes");
     shop.apply(Files.readString(shop.file("import.yaml")));
     shop.kubectl("-n shop wait job/import --for condition=Complete --timeout 5m");
     shop.setRecord(Customer.DOMAIN, shop.address(BALANCER));
@@ -328,7 +349,7 @@ final class ShopE2E {
   }
 
   @Test
-  @Order(8)
+  @Order(9)
   void theNodesServeTheSiteWithoutALoadBalancer() throws Exception {
     String worker = shop.nodes("w").getFirst();
     cluster.on(
@@ -339,7 +360,7 @@ final class ShopE2E {
     cluster.on(worker, "nft delete table inet off");
 
     shop.edit("expose: provider", "expose: nodes");
-    assertThat(cluster.succeeds("apply", "--yes").toString())
+    assertThat(cluster.succeeds("apply", "--yes", "-v").toString())
         .contains(
             "HTTP and HTTPS from everywhere",
             "remove " + shop.address(BALANCER),
