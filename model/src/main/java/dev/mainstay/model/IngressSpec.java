@@ -79,7 +79,9 @@ public record IngressSpec(
       return false;
     }
     if (!nodeSelector.isEmpty()) {
-      return node.marks().labels().entrySet().containsAll(nodeSelector.entrySet());
+      return node.marks().labels().entrySet().containsAll(nodeSelector.entrySet())
+          && node.marks().taints().orElse(List.of()).stream()
+              .noneMatch(taint -> taint.endsWith(":NoExecute"));
     }
     return node.isSchedulable()
         || (node.isMaster() && nodes.stream().noneMatch(NodeSpec::isSchedulable));

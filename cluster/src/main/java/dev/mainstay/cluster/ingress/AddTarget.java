@@ -2,8 +2,10 @@ package dev.mainstay.cluster.ingress;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.autopilot.AutopilotFeature;
+import dev.mainstay.cluster.pipeline.Milestone;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.providers.LoadBalancer;
@@ -24,14 +26,17 @@ import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * Adds a node to the load balancer once its Traefik is ready. A load balancer may forward to a new
  * target before its first health check.
+ *
+ * @param isFirst whether the load balancer has no target, so that no request can be disturbed
  */
-record AddTarget(NodeSpec node) implements RunnableAction {
+record AddTarget(NodeSpec node, boolean isFirst) implements RunnableAction {
   static final String PHASE = "ingress/add-target";
 
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -39,28 +44,37 @@ record AddTarget(NodeSpec node) implements RunnableAction {
   static void plan(Planning plan) {
     ClusterSpec spec = plan.spec();
     Optional<LoadBalancer> balancer =
-        spec.get(LoadBalancer.KEY)
-            .filter(found -> found.isComplete() && OwnLoadBalancer.isWanted(spec));
+        spec.get(LoadBalancer.KEY).filter(_ -> OwnLoadBalancer.isWanted(spec));
     if (balancer.isEmpty() || !plan.knowsApi()) {
       return;
     }
-    Set<String> earlier = plan.draft().ids();
+    Map<String, String> targets = balancer.get().targets();
     for (NodeSpec node : plan.facts().reachable(IngressSpec.of(spec).servingAmong(spec.nodes()))) {
       String server = NodeGroup.serverId(node);
-      if (!server.isEmpty()
-          && !balancer.get().targets().containsKey(server)
-          && mayAdd(spec, node)) {
+      if (!server.isEmpty() && !targets.containsKey(server) && mayAdd(spec, node)) {
         plan.draft()
             .add(
                 PHASE,
                 node,
                 StepReason.TARGET_MISSING,
-                "add it to the load balancer when its Traefik is ready",
+                "add it to the load balancer"
+                    + (targets.isEmpty() ? "" : " when its Traefik is ready"),
                 Disruption.NONE,
-                earlier,
-                new AddTarget(node));
+                after(plan, node),
+                new AddTarget(node, targets.isEmpty()));
       }
     }
+  }
+
+  /** It runs during an upgrade of the ingress, which may stop Traefik on the current targets. */
+  private static Set<String> after(Planning plan, NodeSpec node) {
+    Set<String> after = plan.afterNodeUpdates();
+    after.addAll(plan.after(Milestone.NETWORK_APPLIED));
+    after.addAll(plan.draft().ids(node.name()));
+    plan.draft().steps(PlanCharts.INSTALL).stream()
+        .filter(step -> step.id().equals(PlanCharts.INSTALL + "/ingress"))
+        .forEach(step -> after.addAll(step.after()));
+    return after;
   }
 
   /** Only an apply changes the provider. Autopilot also does so for the node that it adds. */
@@ -78,7 +92,9 @@ record AddTarget(NodeSpec node) implements RunnableAction {
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
     ClusterSpec spec = context.spec();
     try {
-      awaitTraefik(context, progress);
+      if (!isFirst) {
+        awaitTraefik(context, progress);
+      }
       return new OwnLoadBalancer(
               new OwnServers(ProviderTypes.of(spec), spec, spec.get(NodeGroups.KEY).id()))
           .add(node);
@@ -93,6 +109,10 @@ record AddTarget(NodeSpec node) implements RunnableAction {
     }
   }
 
+  /**
+   * A new node without Traefik stops the apply before an old one leaves. Any other node is left to
+   * the health check, because it would block each apply, and even its own replacement.
+   */
   private void awaitTraefik(StepContext context, Progress progress) throws InterruptedException {
     String name = context.spec().kubernetesName(node).value();
     KubeClient api = context.api("waiting for Traefik");
@@ -107,7 +127,9 @@ record AddTarget(NodeSpec node) implements RunnableAction {
                     .isPresent())
             .unlessStopped()
             .isDone();
-    if (!isReady) {
+    if (!isReady && context.facts().isProvisioned(node)) {
+      progress.warn("its Traefik is not ready after 5 minutes, so it is an unhealthy target");
+    } else if (!isReady) {
       throw new Failure.Failed(
           IngressError.INGRESS_TARGET_UNHEALTHY,
           node.name().value(),

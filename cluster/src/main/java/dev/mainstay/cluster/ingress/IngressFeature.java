@@ -92,7 +92,7 @@ public final class IngressFeature implements Feature {
                 LEAVE, "stop serving the ingress on the drained nodes", Milestone.SERVERS_RELEASED),
         new PlanTask(Section.WORKLOADS, IngressFeature::returnNodes)
             .phase(RETURN, "serve the ingress again"),
-        new PlanTask(Section.AFTER_ADDONS, AddTarget::plan)
+        new PlanTask(Section.WORKLOADS, AddTarget::plan)
             .phase(AddTarget.PHASE, "add nodes to the load balancer"));
   }
 

@@ -108,6 +108,20 @@ final class AddTargetTest {
   }
 
   @Test
+  void theFirstTargetsOfAnIncompleteLoadBalancerDoNotWaitForTraefik() {
+    ClusterSpec spec = applying(cluster("provider"));
+    LoadBalancer empty =
+        new LoadBalancer("1", Optional.empty(), List.of(), List.of(), Map.of(), false);
+    AddTarget waiting = (AddTarget) Plans.step(plan(spec), AddTarget.PHASE + "/w2").action();
+    assertThat(waiting.isFirst()).isFalse();
+    assertThat(
+            Plans.step(
+                    plan(spec.with(LoadBalancer.KEY, Optional.of(empty))), AddTarget.PHASE + "/w2")
+                .action())
+        .isEqualTo(new AddTarget(waiting.node(), true));
+  }
+
+  @Test
   void autopilotAddsOnlyItsOwnSpare() {
     ClusterSpec spec = cluster("provider");
     Change replacement = Change.replace(spec.workers().getFirst(), new NodeName(JOINING));

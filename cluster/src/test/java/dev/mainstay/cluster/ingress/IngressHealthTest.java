@@ -110,7 +110,8 @@ final class IngressHealthTest {
   void theSelectedNodesHaveThePublicAddresses() throws IOException {
     String workers =
         "w1: {address: 192.0.2.21, ssh: {address: 203.0.113.1}}, w2: {address: 192.0.2.22, labels:"
-            + " {edge: a}, taints: ['edge:NoSchedule']}";
+            + " {edge: a}, taints: ['edge:NoSchedule']}, w3: {address: 192.0.2.23, labels: {edge:"
+            + " a}, taints: ['edge:NoExecute']}";
     ClusterSpec all =
         spec(workers, "expose: nodes, https: {email: a@example.com, domains: [Shop.Example.COM.]}");
     ClusterSpec edge = spec(workers, "expose: nodes, nodeSelector: {edge: a}");

@@ -90,7 +90,7 @@ record IngressKeys(YamlFile yaml, Fields fields) {
                   "nodeSelector",
                   Type.mapOf("mapping of labels to values", Type.STRING),
                   "With `expose`, only the nodes that have these labels in the cluster file serve"
-                      + " the ingress, even if they are tainted.")
+                      + " the ingress, even if they have a `NoSchedule` taint.")
               .defaultRule("All nodes without taints, or the masters if there are none.")
               .example(
                   """
@@ -143,7 +143,7 @@ record IngressKeys(YamlFile yaml, Fields fields) {
           ClusterFileError.INVALID_VALUE,
           addon.orElseThrow(),
           "no node has the labels of `nodeSelector` in the cluster file",
-          "Add them to the `labels` of a node, a group or a pool.");
+          "Add them to the `labels` of a node, a group or a pool without a `NoExecute` taint.");
     } else if (ingress.isExposedBy(Exposure.PROVIDER)
         && serving.stream().noneMatch(node -> NodeGroups.isInGroup(spec, node.name()))) {
       yaml.error(
