@@ -97,8 +97,9 @@ public record ServerHealth(ClusterSpec file, Inventory inventory) {
             + " is not a node of the cluster"
             + (data.isEmpty() ? "" : ", and has " + String.join(", ", data)),
         Message.of(
-            "If an apply was interrupted, run it again. If the server was once a node, its disk may"
-                + " hold data. To delete both, run %s.",
+            "If an apply or autopilot is adding it, wait. If an apply was interrupted, run it"
+                + " again. If the server was once a node, its disk may hold data. To delete both,"
+                + " run %s.",
             mainstay("apply --remove " + Labels.node(server))));
   }
 

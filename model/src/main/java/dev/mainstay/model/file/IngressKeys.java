@@ -193,7 +193,10 @@ record IngressKeys(YamlFile yaml, Fields fields) {
       yaml.error(
           ClusterFileError.INVALID_NAME,
           item,
-          "\"" + name.get() + "\" is not a DNS name of at most 64 characters",
+          "\""
+              + name.get()
+              + "\" is not a DNS name"
+              + (name.get().length() > 64 ? " of at most 64 characters" : ""),
           name.get().startsWith("*")
               ? "A wildcard needs a DNS challenge. List each name, or install cert-manager."
               : "Write a name such as shop.example.com, without a scheme or a port. Write other"
