@@ -75,6 +75,7 @@ record HetznerBalancers(StandIn account) {
   JsonNode json(JsonNode balancer) {
     ObjectNode json = ((ObjectNode) balancer.deepCopy()).retain("id", "name", "labels", "services");
     String address = text(balancer, "address");
+    JsonNode none = StandIn.JSON.nullNode();
     json.path("services")
         .forEach(service ->
             ((ObjectNode) service.at("/health_check/http"))
@@ -97,9 +98,9 @@ record HetznerBalancers(StandIn account) {
                             "enabled",
                             true,
                             "ipv4",
-                            Map.of("ip", address),
+                            Map.of("ip", address, "dns_ptr", none),
                             "ipv6",
-                            Map.of("ip", StandIn.JSON.nullNode())),
+                            Map.of("ip", none, "dns_ptr", none)),
                     "private_net",
                         balancer.has("network")
                             ? List.of(Map.of("network", balancer.path("network"), "ip", address))
