@@ -19,14 +19,13 @@ import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.autopilot.Change;
-import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -34,34 +33,32 @@ import java.util.Set;
  * Adds a node to the load balancer once its Traefik is ready. A load balancer may forward to a new
  * target before its first health check.
  *
- * @param isFirst whether the load balancer has no target, so that no request can be disturbed
+ * @param timeout the longest wait for Traefik; zero if the load balancer has no target, so that no
+ *     request can be disturbed
  */
-record AddTarget(NodeSpec node, boolean isFirst) implements RunnableAction {
+record AddTarget(NodeSpec node, Duration timeout) implements RunnableAction {
   static final String PHASE = "ingress/add-target";
 
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   static void plan(Planning plan) {
     ClusterSpec spec = plan.spec();
-    Optional<LoadBalancer> balancer =
-        spec.get(LoadBalancer.KEY).filter(_ -> OwnLoadBalancer.isWanted(spec));
+    Optional<LoadBalancer> balancer = OwnLoadBalancer.inUse(spec);
     if (balancer.isEmpty() || !plan.knowsApi()) {
       return;
     }
-    Map<String, String> targets = balancer.get().targets();
+    boolean isFirst = balancer.get().targets().isEmpty();
     for (NodeSpec node : plan.facts().reachable(IngressSpec.of(spec).servingAmong(spec.nodes()))) {
-      String server = NodeGroup.serverId(node);
-      if (!server.isEmpty() && !targets.containsKey(server) && mayAdd(spec, node)) {
+      if (balancer.get().lacks(node) && mayAdd(spec, node)) {
         plan.draft()
             .add(
                 PHASE,
                 node,
                 StepReason.TARGET_MISSING,
-                "add it to the load balancer"
-                    + (targets.isEmpty() ? "" : " when its Traefik is ready"),
+                "add it to the load balancer" + (isFirst ? "" : " when its Traefik is ready"),
                 Disruption.NONE,
                 after(plan, node),
-                new AddTarget(node, targets.isEmpty()));
+                new AddTarget(node, isFirst ? Duration.ZERO : TIMEOUT));
       }
     }
   }
@@ -80,11 +77,7 @@ record AddTarget(NodeSpec node, boolean isFirst) implements RunnableAction {
   /** Only an apply changes the provider. Autopilot also does so for the node that it adds. */
   private static boolean mayAdd(ClusterSpec spec, NodeSpec node) {
     return spec.get(AutopilotFeature.OWN_CHANGES)
-        .map(changes ->
-            changes.stream()
-                .anyMatch(change ->
-                    change.kind() == Change.Kind.REPLACE
-                        && change.to().equals(node.name().value())))
+        .map(changes -> Change.usesSpare(changes, node.name().value()))
         .orElse(spec.get(ServerRemovalFeature.PERMIT).isPresent());
   }
 
@@ -92,7 +85,7 @@ record AddTarget(NodeSpec node, boolean isFirst) implements RunnableAction {
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
     ClusterSpec spec = context.spec();
     try {
-      if (!isFirst) {
+      if (timeout.isPositive()) {
         awaitTraefik(context, progress);
       }
       return new OwnLoadBalancer(
@@ -117,23 +110,17 @@ record AddTarget(NodeSpec node, boolean isFirst) implements RunnableAction {
     String name = context.spec().kubernetesName(node).value();
     KubeClient api = context.api("waiting for Traefik");
     progress.at("waiting for Traefik");
-    boolean isReady =
-        context
-            .remote()
-            .waitUpTo(TIMEOUT)
-            .untilTrue(() ->
-                api.tryGet(TraefikPods.QUERY)
-                    .filter(list -> new TraefikPods(list).problem(name).isEmpty())
-                    .isPresent())
-            .unlessStopped()
-            .isDone();
-    if (!isReady && context.facts().isProvisioned(node)) {
-      progress.warn("its Traefik is not ready after 5 minutes, so it is an unhealthy target");
-    } else if (!isReady) {
+    if (TraefikPods.await(context.remote(), api, timeout, pods -> pods.problem(name).isEmpty())) {
+      return;
+    }
+    String problem = "its Traefik is not ready after " + GoDuration.text(timeout);
+    if (context.facts().isProvisioned(node)) {
+      progress.warn(problem + ", so it is an unhealthy target");
+    } else {
       throw new Failure.Failed(
           IngressError.INGRESS_TARGET_UNHEALTHY,
           node.name().value(),
-          "was not added to the load balancer, because its Traefik is not ready after 5 minutes",
+          "was not added to the load balancer, because " + problem,
           Message.of(
               "Run %s to find the cause, and then run %s again.",
               mainstay("status"), mainstay("apply")));

@@ -25,17 +25,8 @@ record LeaveIngress(NodeSpec node) implements RunnableAction {
     String name = context.spec().kubernetesName(node).value();
     KubeClient api = context.api("stopping Traefik");
     api.change(List.of(label(name, "true")));
-    boolean hasStopped =
-        context
-            .remote()
-            .waitUpTo(TIMEOUT)
-            .untilTrue(() ->
-                api.tryGet(TraefikPods.QUERY)
-                    .filter(list -> new TraefikPods(list).on(name).findAny().isEmpty())
-                    .isPresent())
-            .unlessStopped()
-            .isDone();
-    if (!hasStopped) {
+    if (!TraefikPods.await(
+        context.remote(), api, TIMEOUT, pods -> pods.on(name).findAny().isEmpty())) {
       progress.warn("Traefik has not stopped within a minute, so some requests may fail");
     }
     return true;

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.ingress;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.providers.LoadBalancer;
+import dev.mainstay.cluster.servers.OwnLoadBalancer;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.Message;
@@ -33,29 +34,26 @@ record TargetHealth(ClusterSpec spec, Predicate<NodeSpec> isReady, TraefikPods p
           Message.of(
               "Inspect it with `kubectl -n traefik describe pods`, or run %s.", mainstay("apply")));
     }
-    String server = NodeGroup.serverId(node);
-    Optional<LoadBalancer> balancer =
-        spec.get(LoadBalancer.KEY)
-            .filter(_ ->
-                IngressSpec.of(spec).isExposedBy(IngressSpec.Exposure.PROVIDER)
-                    && !server.isEmpty());
-    return balancer.flatMap(found ->
-        switch (found.targets().getOrDefault(server, "missing")) {
-          case "missing" ->
-              warning(
-                  node,
-                  "it is not a target of the load balancer",
-                  Message.of("Run %s.", mainstay("apply")));
-          case "unhealthy" ->
-              warning(
-                  node,
-                  "the health check of the load balancer fails, although Traefik is ready",
-                  Message.of(
-                      "Allow the TCP ports 80, 443 and %s from %s in the firewall of the host. A"
-                          + " new node needs a few seconds.",
-                      IngressSpec.HEALTH_PORT, String.join(", ", found.sources())));
-          default -> Optional.empty();
-        });
+    return OwnLoadBalancer.inUse(spec).flatMap(balancer -> problem(node, balancer));
+  }
+
+  private static Optional<Problem> problem(NodeSpec node, LoadBalancer balancer) {
+    if (balancer.lacks(node)) {
+      return warning(
+          node,
+          "it is not a target of the load balancer",
+          Message.of("Run %s.", mainstay("apply")));
+    }
+    if ("unhealthy".equals(balancer.targets().get(NodeGroup.serverId(node)))) {
+      return warning(
+          node,
+          "the health check of the load balancer fails, although Traefik is ready",
+          Message.of(
+              "Allow the TCP ports 80, 443 and %s from %s in the firewall of the host. A"
+                  + " new node needs a few seconds.",
+              IngressSpec.HEALTH_PORT, String.join(", ", balancer.sources())));
+    }
+    return Optional.empty();
   }
 
   private static Optional<Problem> warning(NodeSpec node, String why, Message advice) {

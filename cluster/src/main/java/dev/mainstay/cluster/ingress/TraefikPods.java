@@ -2,7 +2,11 @@ package dev.mainstay.cluster.ingress;
 
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.api.KubeClient;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -11,6 +15,17 @@ record TraefikPods(JsonNode list) {
   static final ApiRequest QUERY =
       ApiRequest.get("/api/v1/namespaces/traefik/pods")
           .with("labelSelector", "app.kubernetes.io/name=traefik");
+
+  /** Returns false if the pods do not meet {@code condition} in time. */
+  static boolean await(
+      RemoteScripts remote, KubeClient api, Duration timeout, Predicate<TraefikPods> condition)
+      throws InterruptedException {
+    return remote
+        .waitUpTo(timeout)
+        .untilTrue(() -> api.tryGet(QUERY).map(TraefikPods::new).filter(condition).isPresent())
+        .unlessStopped()
+        .isDone();
+  }
 
   Stream<JsonNode> on(String node) {
     return list.path("items")

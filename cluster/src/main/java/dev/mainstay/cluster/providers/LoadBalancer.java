@@ -2,7 +2,9 @@ package dev.mainstay.cluster.providers;
 
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Setting;
+import dev.mainstay.model.provider.NodeGroup;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +44,12 @@ public record LoadBalancer(
       throw ProviderFailures.unavailable("its load balancer has invalid addresses or sources");
     }
     isComplete = isComplete && !addresses.isEmpty() && !sources.isEmpty();
+  }
+
+  /** Whether the provider has created the server of {@code node}, and it is not a target. */
+  public boolean lacks(NodeSpec node) {
+    String server = NodeGroup.serverId(node);
+    return !server.isEmpty() && !targets.containsKey(server);
   }
 
   /** What still holds while the provider does not respond. */

@@ -29,6 +29,11 @@ public record OwnLoadBalancer(OwnServers servers) {
     return IngressSpec.of(file).isExposedBy(IngressSpec.Exposure.PROVIDER);
   }
 
+  /** The last known state of the load balancer, unless the ingress no longer uses it. */
+  public static Optional<LoadBalancer> inUse(ClusterSpec spec) {
+    return spec.get(LoadBalancer.KEY).filter(_ -> isWanted(spec));
+  }
+
   public Optional<LoadBalancer> find() throws InterruptedException {
     return api().find(servers.file().name().value(), servers.clusterId());
   }

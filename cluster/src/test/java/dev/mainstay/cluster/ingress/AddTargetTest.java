@@ -1,27 +1,36 @@
 package dev.mainstay.cluster.ingress;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.autopilot.AutopilotFeature;
 import dev.mainstay.cluster.fixture.FakeHost;
+import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Groups;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.providers.LoadBalancer;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.servers.OwnServers;
 import dev.mainstay.cluster.servers.Prices;
 import dev.mainstay.cluster.servers.ProviderTypes;
 import dev.mainstay.cluster.servers.ServerSteps;
 import dev.mainstay.cluster.servers.removal.ServerRemovalFeature;
+import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.provider.NodeGroups;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +43,7 @@ final class AddTargetTest {
   private static final String JOINING = "w3";
 
   private final Bundle bundle;
+  private final List<String> shown = new ArrayList<>();
 
   AddTargetTest(@TempDir Path directory) {
     bundle = Fixture.bundle(directory);
@@ -74,23 +84,51 @@ final class AddTargetTest {
                 Optional.empty())));
   }
 
-  private Plan<Action> plan(ClusterSpec spec) {
+  private static ClusterSpec repairing(ClusterSpec spec) {
+    Change replacement = Change.replace(spec.workers().getFirst(), new NodeName(JOINING));
+    return spec.with(AutopilotFeature.OWN_CHANGES, Optional.of(List.of(replacement)));
+  }
+
+  private ClusterFacts facts(ClusterSpec spec) {
     ClusterSpec before =
         spec.withNodes(
             spec.nodes().stream().filter(node -> !node.name().value().equals(JOINING)).toList());
-    return Plans.of(
-        spec,
-        Fixture.facts(
-            spec.nodes().stream()
-                .map(node -> node.name().value())
-                .map(name ->
-                    name.equals(JOINING)
-                        ? FakeHost.of(spec, name)
-                        : FakeHost.of(spec, name).at(Stage.PROVISIONED, spec, bundle))
-                .map(FakeHost::facts)
-                .toList(),
-            Optional.of(Fixture.api(before, bundle))),
-        bundle);
+    return Fixture.facts(
+        spec.nodes().stream()
+            .map(node -> node.name().value())
+            .map(name ->
+                name.equals(JOINING)
+                    ? FakeHost.of(spec, name)
+                    : FakeHost.of(spec, name).at(Stage.PROVISIONED, spec, bundle))
+            .map(FakeHost::facts)
+            .toList(),
+        Optional.of(Fixture.api(before, bundle)));
+  }
+
+  private Plan<Action> plan(ClusterSpec spec) {
+    return Plans.of(spec, facts(spec), bundle);
+  }
+
+  /** Runs the step while only w1 has a ready Traefik. The provider's program does not exist. */
+  private boolean run(ClusterSpec spec, String node) throws InterruptedException {
+    FakeHosts hosts = new FakeHosts();
+    hosts.api.answer(
+        "GET /api/v1/namespaces/traefik/pods.*",
+        200,
+        """
+        {"items": [{"spec": {"nodeName": "w1.demo.internal"},
+                    "status": {"conditions": [{"type": "Ready", "status": "True"}]}}]}\
+        """);
+    StepContext context =
+        new StepContext(
+            spec,
+            facts(spec),
+            bundle,
+            new RemoteScripts(hosts),
+            new Observe(hosts, Clock.systemUTC()),
+            _ -> {},
+            Duration.ZERO);
+    return new AddTarget(Fixture.node(spec, node), Duration.ofMillis(1)).run(context, shown::add);
   }
 
   private List<String> added(ClusterSpec spec) {
@@ -113,20 +151,38 @@ final class AddTargetTest {
     LoadBalancer empty =
         new LoadBalancer("1", Optional.empty(), List.of(), List.of(), Map.of(), false);
     AddTarget waiting = (AddTarget) Plans.step(plan(spec), AddTarget.PHASE + "/w2").action();
-    assertThat(waiting.isFirst()).isFalse();
+    assertThat(waiting.timeout()).isPositive();
     assertThat(
             Plans.step(
                     plan(spec.with(LoadBalancer.KEY, Optional.of(empty))), AddTarget.PHASE + "/w2")
                 .action())
-        .isEqualTo(new AddTarget(waiting.node(), true));
+        .isEqualTo(new AddTarget(waiting.node(), Duration.ZERO));
   }
 
   @Test
   void autopilotAddsOnlyItsOwnSpare() {
-    ClusterSpec spec = cluster("provider");
-    Change replacement = Change.replace(spec.workers().getFirst(), new NodeName(JOINING));
-    assertThat(added(spec.with(AutopilotFeature.OWN_CHANGES, Optional.of(List.of(replacement)))))
-        .containsExactly(JOINING);
+    assertThat(added(repairing(cluster("provider")))).containsExactly(JOINING);
+  }
+
+  @Test
+  void aNewNodeWithoutTraefikStopsTheApply() {
+    assertThatThrownBy(() -> run(cluster("provider"), JOINING))
+        .hasMessageContaining("its Traefik is not ready");
+  }
+
+  @Test
+  void anExistingNodeWithoutTraefikIsStillOfferedToTheProvider() {
+    assertThatThrownBy(() -> run(cluster("provider"), "w2")).hasMessageContaining("/p");
+    assertThat(shown).last().asString().contains("warning", "an unhealthy target");
+  }
+
+  @Test
+  void autopilotOnlyWarnsIfTraefikOrTheProviderFails() throws InterruptedException {
+    ClusterSpec spec = repairing(cluster("provider"));
+    assertThat(run(spec, JOINING)).isFalse();
+    assertThat(shown).last().asString().contains("until the next apply", "Traefik is not ready");
+    assertThat(run(spec, "w1")).isFalse();
+    assertThat(shown).last().asString().contains("until the next apply", "/p");
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.mainstay.e2e.providers;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.servers.DestroyOperation;
@@ -116,6 +117,22 @@ final class HetznerIngressIT {
     account.refusesRequest = Optional::empty;
     assertThat(user.create()).isEmpty();
     assertThat(balancers()).hasSize(1);
+  }
+
+  @Test
+  void aTargetThatWasRefusedOrDeletedCanBeAddedLater() throws Exception {
+    ControlMachine user = user("", 1, "expose: provider");
+    assertThat(user.create()).isEmpty();
+    account.refusesRequest =
+        () ->
+            Optional.of(StandIn.Refusal.UNAUTHORIZED)
+                .filter(_ -> account.requests.getLast().path().endsWith("/add_target"));
+    assertThatThrownBy(() -> user.addTarget("w1")).hasMessageContaining("unauthorized");
+    account.refusesRequest = Optional::empty;
+    assertThat(user.addTarget("w1")).isTrue();
+    balancers().getFirst().remove("targets");
+    assertThat(user.addTarget("w1")).isTrue();
+    assertThat(targets()).containsExactly("w1.demo.internal");
   }
 
   @Test

@@ -67,6 +67,12 @@ public record Change(Kind kind, String node, String from, String to) {
     return changes.stream().filter(change -> List.of(kinds).contains(change.kind)).findFirst();
   }
 
+  /** Whether one of {@code changes} replaces a node with the spare {@code name}. */
+  public static boolean usesSpare(List<Change> changes, String name) {
+    return changes.stream()
+        .anyMatch(change -> change.kind == Kind.REPLACE && change.to.equals(name));
+  }
+
   public NodeName nodeName() {
     return new NodeName(node);
   }

@@ -93,7 +93,7 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
   /** A master may be about to get a script that needs a new node controller. */
   private boolean isNeededDelivery(Step<Action> step) {
     return step.reason() == StepReason.ARTIFACTS_MISSING
-        && (isOnSpare(step)
+        && (Change.usesSpare(changes, step.node())
             || spec.masters().stream()
                 .anyMatch(master -> master.name().value().equals(step.node())));
   }
@@ -144,7 +144,7 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
   }
 
   private boolean allows(Step<Action> step) {
-    if (isOnSpare(step)) {
+    if (Change.usesSpare(changes, step.node())) {
       return step.reason() != StepReason.CLUSTER_MISSING;
     }
     Autonomy autonomy =
@@ -177,11 +177,6 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
       case FOR_OS_UPDATE -> concerns(step, Kind.UPDATE_OS);
       case FOR_MAINTENANCE -> has(Kind.UPGRADE) || concerns(step, Kind.UPDATE_OS);
     };
-  }
-
-  private boolean isOnSpare(Step<Action> step) {
-    return changes.stream()
-        .anyMatch(change -> change.kind() == Kind.REPLACE && change.to().equals(step.node()));
   }
 
   private boolean has(Kind... kinds) {

@@ -262,10 +262,7 @@ public final class Replacements {
     // A spare that was lost before it has joined continues a replacement that is already counted.
     boolean isLostSpare =
         api.node(spec.kubernetesName(node)).isEmpty()
-            && logbook.pending().stream()
-                .anyMatch(change ->
-                    change.kind() == Change.Kind.REPLACE
-                        && change.to().equals(node.name().value()));
+            && Change.usesSpare(logbook.pending(), node.name().value());
     if (!isLostSpare
         && replacedToday(node.role())
             >= (node.isMaster() ? limits.mastersPerDay() : limits.perDay())) {
