@@ -113,14 +113,14 @@ record AddTarget(NodeSpec node, Duration timeout) implements RunnableAction {
     if (TraefikPods.await(context.remote(), api, timeout, pods -> pods.problem(name).isEmpty())) {
       return;
     }
-    String problem = "its Traefik is not ready after " + GoDuration.text(timeout);
+    String limit = GoDuration.text(timeout);
     if (context.facts().isProvisioned(node)) {
-      progress.warn(problem + ", so it is an unhealthy target");
+      progress.warn("its Traefik is not ready after " + limit + ", so it is an unhealthy target");
     } else {
       throw new Failure.Failed(
           IngressError.INGRESS_TARGET_UNHEALTHY,
           node.name().value(),
-          "was not added to the load balancer, because " + problem,
+          "was not added to the load balancer, because its Traefik is not ready after " + limit,
           Message.of(
               "Run %s to find the cause, and then run %s again.",
               mainstay("status"), mainstay("apply")));
