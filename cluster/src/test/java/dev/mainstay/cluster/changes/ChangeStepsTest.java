@@ -358,15 +358,7 @@ final class ChangeStepsTest {
   @Test
   void aFailedJoinKeepsTheNextMasterFromStarting() {
     ClusterFacts facts = Fixture.facts(List.of(), Optional.empty());
-    StepContext context =
-        new StepContext(
-            SPEC,
-            facts,
-            bundle,
-            new RemoteScripts(hosts),
-            new Observe(hosts, CLOCK),
-            _ -> {},
-            Duration.ZERO);
+    StepContext context = hosts.context(SPEC, facts, bundle);
     assertThatThrownBy(
             () -> new JoinAction.JoinMaster(node("m1"), Optional.empty()).run(context, _ -> {}))
         .hasMessageContaining("not ready");

@@ -12,10 +12,8 @@ import dev.mainstay.cluster.fixture.Groups;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.providers.LoadBalancer;
-import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.servers.OwnServers;
 import dev.mainstay.cluster.servers.Prices;
 import dev.mainstay.cluster.servers.ProviderTypes;
@@ -28,7 +26,6 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.provider.NodeGroups;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,15 +116,7 @@ final class AddTargetTest {
         {"items": [{"spec": {"nodeName": "w1.demo.internal"},
                     "status": {"conditions": [{"type": "Ready", "status": "True"}]}}]}\
         """);
-    StepContext context =
-        new StepContext(
-            spec,
-            facts(spec),
-            bundle,
-            new RemoteScripts(hosts),
-            new Observe(hosts, Clock.systemUTC()),
-            _ -> {},
-            Duration.ZERO);
+    StepContext context = hosts.context(spec, facts(spec), bundle);
     return new AddTarget(Fixture.node(spec, node), Duration.ofMillis(1)).run(context, shown::add);
   }
 

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
-import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Phase;
@@ -16,8 +14,6 @@ import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.Failure;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,14 +33,10 @@ final class VerifyFeatureTest {
     Plan<Action> plan = new Plan<>(List.of(new Phase<>("cluster", "verify", List.of(test))));
     FakeHosts hosts = new FakeHosts();
     StepContext context =
-        new StepContext(
+        hosts.context(
             Fixture.spec(1, 0),
             Fixture.facts(List.of(), Optional.empty()),
-            Fixture.bundle(directory),
-            new RemoteScripts(hosts),
-            new Observe(hosts, Clock.systemUTC()),
-            _ -> {},
-            Duration.ZERO);
+            Fixture.bundle(directory));
     List<String> shown = new ArrayList<>();
     context.run(VerifyFeature.onlyWarning(plan).steps().getFirst(), shown::add);
     assertThat(shown).singleElement().asString().startsWith("warning: no sandbox");

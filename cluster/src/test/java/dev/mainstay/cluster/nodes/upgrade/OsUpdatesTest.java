@@ -13,7 +13,6 @@ import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.StepContext;
@@ -24,7 +23,6 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.ssh.Output;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -84,15 +82,7 @@ final class OsUpdatesTest {
 
   @Test
   void doesNotDrainANodeWithoutUpdates() throws InterruptedException {
-    StepContext context =
-        new StepContext(
-            SPEC,
-            facts,
-            bundle,
-            remote,
-            new Observe(hosts, Clock.systemUTC()),
-            _ -> {},
-            Duration.ZERO);
+    StepContext context = hosts.context(SPEC, facts, bundle);
     assertThat(context.run(Plans.step(plan(), "nodes/update-os/w1"), _ -> {})).isFalse();
     assertThat(hosts.scripts())
         .containsExactly("w1 nodes/upgrade/packages-idle", "w1 nodes/upgrade/find-os-updates");
@@ -116,15 +106,7 @@ final class OsUpdatesTest {
         Planner.plan(
             Plans.input(SPEC, facts, bundle)
                 .with(new NodeRequests(Duration.ZERO, w1, Set.of(), Optional.empty())));
-    StepContext context =
-        new StepContext(
-            SPEC,
-            facts,
-            bundle,
-            remote,
-            new Observe(hosts, Clock.systemUTC()),
-            _ -> {},
-            Duration.ZERO);
+    StepContext context = hosts.context(SPEC, facts, bundle);
     hosts.answer(
         "nodes/drain/replicas",
         new Output(
