@@ -40,12 +40,14 @@ public final class Playground {
   private final HostBoot boot;
   private final String name;
   private final Path directory;
+  private final Duration lockTimeout;
 
-  private Playground(PlaygroundHome home, String name) {
+  private Playground(PlaygroundHome home, String name, Duration lockTimeout) {
     this.state = new PlaygroundState(home, name);
     this.boot = new HostBoot(state, Optional.empty());
     this.name = name;
     this.directory = home.playground(name);
+    this.lockTimeout = lockTimeout;
   }
 
   /** The playground of that name, whether it exists or not; {@code name} is one DNS label. */
@@ -56,7 +58,12 @@ public final class Playground {
           "\"" + name + "\" is not a valid playground name",
           "Use only lower-case letters, digits and hyphens.");
     }
-    return new Playground(home, name);
+    return new Playground(home, name, PlaygroundLock.TIMEOUT);
+  }
+
+  /** The same playground, whose operations wait at most {@code timeout} for its lock. */
+  Playground withLockTimeout(Duration timeout) {
+    return new Playground(state.home(), name, timeout);
   }
 
   /** The names of the existing playgrounds, sorted. */
@@ -411,8 +418,8 @@ public final class Playground {
     }
   }
 
-  private PlaygroundLock lock() {
-    return PlaygroundLock.take(name, "the playground " + name, PlaygroundLock.TIMEOUT);
+  PlaygroundLock lock() {
+    return PlaygroundLock.take(name, "the playground " + name, lockTimeout);
   }
 
   /** Works on all at once and fails with the first failure after all came to an end. */

@@ -31,11 +31,14 @@ public final class PlaygroundProvider {
   private static final List<String> LOCATIONS = List.of("a", "b", "c");
   private static final String FENCED = "fenced";
 
+  /** Mainstay creates and deletes servers in parallel, and each one holds the lock for seconds. */
+  private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(5);
+
   private final PlaygroundState state;
   private final Playground playground;
 
   public PlaygroundProvider(PlaygroundHome home, String name) {
-    playground = Playground.of(home, name);
+    playground = Playground.of(home, name).withLockTimeout(LOCK_TIMEOUT);
     state = new PlaygroundState(home, name);
   }
 
@@ -55,7 +58,7 @@ public final class PlaygroundProvider {
       throws IOException {
     Preflight.machine(spec, progress);
     new RootFileSystems(state.home().rootFileSystems()).provide(options("debian-12"), progress);
-    try (PlaygroundLock _ = lock()) {
+    try (PlaygroundLock _ = playground.lock()) {
       state.bridge().requireOwn();
       new AddressAllocation(state).provideRecord(spec, Map.of());
       state.loginKey();
@@ -199,7 +202,7 @@ public final class PlaygroundProvider {
     NodeName name = host(request);
     HostOptions options = options(request.path("image").asString());
     new RootFileSystems(state.home().rootFileSystems()).provide(options, PlaygroundProgress.SILENT);
-    try (PlaygroundLock _ = lock()) {
+    try (PlaygroundLock _ = playground.lock()) {
       PlaygroundRecord record = state.record();
       if (record.host(name).isPresent()) {
         return error("name-taken", name.value());
@@ -246,11 +249,6 @@ public final class PlaygroundProvider {
 
   private Path preparedDisk() {
     return state.directory().resolve("prepared");
-  }
-
-  private PlaygroundLock lock() {
-    return PlaygroundLock.take(
-        state.name(), "the playground " + state.name(), Duration.ofMinutes(5));
   }
 
   private static NodeName host(JsonNode server) {
