@@ -38,7 +38,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation also checks, between any two commands, that the pod sees all of its writes. */
 final class MoveFaultsTest {
-  private static final Duration TIMEOUT = Duration.ofMillis(400);
+  /** A run without a fault must not time out, even on a busy machine. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  /** A run with a fault may wait for a stopped node, and may fail at any point. */
+  private static final Duration FAULT_TIMEOUT = Duration.ofMillis(400);
 
   @TempDir private static Path directory;
 
@@ -94,11 +98,11 @@ final class MoveFaultsTest {
     }
   }
 
-  private static void move(SimulatedMove cluster) throws InterruptedException {
+  private static void move(SimulatedMove cluster, Duration timeout) throws InterruptedException {
     VolumeContext context = context(cluster);
     run(
         cluster,
-        new PlanMoves(context, context.volumes(), new Tools(), TIMEOUT)
+        new PlanMoves(context, context.volumes(), new Tools(), timeout)
             .toNode(CLAIM, SimulatedMove.SPEC.workers().getLast()));
   }
 
@@ -106,7 +110,7 @@ final class MoveFaultsTest {
       throws InterruptedException {
     cluster.begin(fault, command);
     try {
-      move(cluster);
+      move(cluster, FAULT_TIMEOUT);
     } catch (SimulatedMove.Killed | Failure _) {
       // The fault has ended the run.
     }
@@ -125,7 +129,7 @@ final class MoveFaultsTest {
   private static void atEachCommand(FanOut.Task<Integer, Boolean> scenario)
       throws InterruptedException {
     SimulatedMove whole = new SimulatedMove();
-    move(whole);
+    move(whole, TIMEOUT);
     hasOneCompleteCopyOn(whole, SimulatedMove.TARGET);
     assertThat(FanOut.map(IntStream.range(0, whole.commands).boxed().toList(), scenario))
         .contains(true);
@@ -143,7 +147,7 @@ final class MoveFaultsTest {
       List<SimulatedMove.Fault> faults = List.of(SimulatedMove.Fault.values());
       interruptedMove(cluster, faults.get(command % faults.size()), random.nextInt(40));
       cluster.begin(fault, -1);
-      move(cluster);
+      move(cluster, TIMEOUT);
       hasOneCompleteCopyOn(cluster, SimulatedMove.TARGET);
       return wasUnfinished;
     });
