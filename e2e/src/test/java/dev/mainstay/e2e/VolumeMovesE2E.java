@@ -132,9 +132,20 @@ final class VolumeMovesE2E {
     assertThat(CLUSTER.succeeds(move(target)).toString()).contains("is already on");
     assertThat(CLUSTER.succeeds("volumes", "list").out())
         .containsPattern("data-files-0 +" + target + " +3 MB +wait +off");
+    countsFilesOfAnotherDevice(target);
     WORKERS.forEach(
         node -> assertThat(CLUSTER.on(node, "ls /run/mainstay")).doesNotContain("volume-move"));
     CLUSTER.applyChangesNothing();
+  }
+
+  private static void countsFilesOfAnotherDevice(String node) {
+    String mount = APP.run("pwd").strip() + "/mount";
+    CLUSTER.on(
+        node,
+        "mkdir %1$s && mount -t tmpfs tmpfs %1$s && fallocate -l 2MB %1$s/file".formatted(mount));
+    String list = CLUSTER.succeeds("volumes", "list").out();
+    CLUSTER.on(node, "umount %1$s && rmdir %1$s".formatted(mount));
+    assertThat(list).contains(" 5 MB ");
   }
 
   @Test

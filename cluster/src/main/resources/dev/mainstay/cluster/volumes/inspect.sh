@@ -9,6 +9,7 @@ echo "space $space"
 [ "$(stat -L -c %d "$existing")" != "$(stat -L -c %d /var/lib/kubelet)" ] || echo "shared yes"
 for directory in "${@:2}"; do
   # du also fails if a file vanishes, but then it still prints the size.
-  size=$([ ! -d "$directory" ] || du -sxB1 "$directory/" 2> /dev/null | cut -f1)
+  # Like the copy, it crosses file systems. On an overlay, even a directory and its files can have different devices.
+  size=$([ ! -d "$directory" ] || du -sB1 "$directory/" 2> /dev/null | cut -f1)
   echo "directory ${size:-0} $(identify "$directory")"
 done
