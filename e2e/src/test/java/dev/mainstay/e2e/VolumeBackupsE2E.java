@@ -282,7 +282,10 @@ final class VolumeBackupsE2E {
     assertThat(CLUSTER.playground.hosts()).isEmpty();
 
     CLUSTER.succeeds("apply", "--yes", "--only", "servers/create");
-    CLUSTER.succeeds("etcd", "restore", backup, "--identity", bucket.identity.toString(), "--yes");
+    String identity = bucket.identity.toString();
+    assertThat(
+            CLUSTER.succeeds("etcd", "restore", backup, "--identity", identity, "--yes").toString())
+        .doesNotContain("server-stray");
     CLUSTER.succeeds("apply", "--yes");
     CLUSTER.succeeds("volumes", "restore", "--all", "--yes");
 

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.etcd.BackupSource;
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.etcd.restore.MastersLeft;
 import dev.mainstay.cluster.etcd.restore.RestoreEtcd;
+import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
@@ -83,7 +84,7 @@ public final class RestoreOperation implements Operation {
   public RestoreOperation(
       ManagedCluster cluster, String backup, Optional<Path> identity, Set<NodeName> replaced) {
     new PlanChanges.Wishes(replaced, Duration.ZERO, Set.of()).ensureKnown(cluster.spec());
-    this.cluster = cluster;
+    this.cluster = cluster.with(ServersFeature.usingItsServers(cluster.spec()));
     this.backup = backup;
     this.identity = identity;
     this.replaced = Set.copyOf(replaced);

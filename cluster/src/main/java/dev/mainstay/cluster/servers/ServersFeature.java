@@ -5,6 +5,7 @@ import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.Setting;
 import dev.mainstay.model.provider.ProviderAccess;
@@ -40,6 +41,21 @@ public final class ServersFeature implements Feature {
             warning.code(), warning.where(), warning.what(), warning.remedy());
       }
     }
+  }
+
+  /**
+   * The same cluster without the warnings that the servers of its nodes are unused. A rebuild is
+   * about to use them.
+   */
+  public static ClusterSpec usingItsServers(ClusterSpec spec) {
+    Findings findings = spec.get(FINDINGS);
+    List<Problem> others =
+        findings.warnings().stream()
+            .filter(warning ->
+                warning.code() != ServerError.SERVER_STRAY
+                    || spec.nodeCalled(warning.where()).filter(NodeSpec::hasMachine).isEmpty())
+            .toList();
+    return spec.with(FINDINGS, new Findings(others, findings.summary(), findings.isPending()));
   }
 
   @Override
