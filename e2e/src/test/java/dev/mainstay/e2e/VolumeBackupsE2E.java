@@ -197,7 +197,8 @@ final class VolumeBackupsE2E {
     CLUSTER.kubectl("delete pvc import");
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(() -> !CLUSTER.on(node, "ls " + FilesApp.PARENT).contains("_import"));
+        .until(() -> !CLUSTER.kubectl("get pv").contains("default/import"));
+    assertThat(CLUSTER.on(node, "ls " + FilesApp.PARENT)).doesNotContain("_import");
     CLUSTER.kubectl(annotate + "- mainstay.dev/backup=paused");
   }
 
