@@ -76,6 +76,7 @@ nav:
           - docs/tasks/upload-backups.md
           - docs/tasks/recover-etcd.md
           - docs/tasks/back-up-volumes.md
+          - docs/tasks/restore-volumes.md
           - docs/tasks/lost-volumes.md
           - docs/tasks/failover.md
           - docs/tasks/fencing.md

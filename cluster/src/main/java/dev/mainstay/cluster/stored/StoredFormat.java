@@ -16,7 +16,7 @@ public final class StoredFormat {
   static final String KEY = "format";
 
   /** Increase it when an earlier release would misread what is stored, for example a new key. */
-  static final int CURRENT = 5;
+  static final int CURRENT = 6;
 
   /** Releases that wrote no version used this one. */
   private static final int UNVERSIONED = 1;

@@ -54,6 +54,7 @@ public final class KnownSecrets {
           add("etcd.backup.s3.secretKey", bucket.secretKey());
         });
     spec.get(VolumeBackupKeys.VOLUMES)
+        .backup()
         .ifPresent(backup -> {
           add("volumes.backup.password", backup.password());
           add("volumes.backup.s3.accessKey", backup.bucket().accessKey());

@@ -29,11 +29,15 @@ final class StoredFormatTest {
 
   @Test
   void aConfigurationFromAReleaseWithoutVersionsIsReadAndStoredAgain() {
-    String released = STORED.replace(",\"format\":5", "");
+    String released = STORED.replace(",\"format\":6", "");
 
     assertThat(released).isNotEqualTo(STORED);
     for (String stored :
-        List.of(STORED, released, STORED.replace("\"format\":5", "\"format\":4"))) {
+        List.of(
+            STORED,
+            released,
+            STORED.replace("\"format\":6", "\"format\":4"),
+            STORED.replace("\"format\":6", "\"format\":5"))) {
       assertThat(StoredFormat.problem(stored, ClusterApi.recordedIn(stored).isPresent())).isEmpty();
       assertThat(DESCRIPTION.isStoredIn(stored, "id")).isEqualTo(stored.equals(STORED));
       assertThat(ClusterApi.recordedIn(stored)).isPresent();
@@ -49,7 +53,7 @@ final class StoredFormatTest {
   @Test
   void aNewerFormatIsRefused() {
     assertThatThrownBy(
-            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":5", "\"format\":6")))
+            () -> StoredFormat.refuseNewer(STORED.replace("\"format\":6", "\"format\":7")))
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refused ->

@@ -10,6 +10,7 @@ import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.VolumeBackupSpec;
+import dev.mainstay.model.VolumesSpec;
 import dev.mainstay.model.yaml.YamlFile.Value;
 import java.time.Duration;
 import java.util.List;
@@ -51,28 +52,45 @@ public final class VolumeBackupKeys {
                   backup -> Optional.of(backup.bucket()),
                   BucketKeys.of("VOLUMES_S3", more -> example("", more))));
 
-  private static final List<Key<Optional<VolumeBackupSpec>>> KEYS =
+  private static final List<Key<VolumesSpec>> KEYS =
       List.of(
           section(
                   "backup",
                   "Encrypted, incremental [backups of volumes](../tasks/back-up-volumes.md), which"
                       + " each node makes by itself.")
-              .containing(backup -> backup, BACKUP));
+              .containing(VolumesSpec::backup, BACKUP),
+          key(
+                  "keepDeleted",
+                  Type.DURATION,
+                  "How long the directory of a [deleted"
+                      + " claim](../tasks/restore-volumes.md#restore-a-deleted-claim) stays on its"
+                      + " node. A node deletes it earlier if its disk runs short.")
+              .byDefault("7d")
+              .example("volumes: {keepDeleted: 30d}")
+              .onChange("The new value also applies to the claims that are already deleted.")
+              .storedAs(volumes ->
+                  Optional.of(volumes.keepDeleted())
+                      .filter(time -> !time.equals(VolumesSpec.DEFAULT.keepDeleted()))
+                      .map(GoDuration::text)));
 
-  public static final FeatureKey<Optional<VolumeBackupSpec>> VOLUMES =
+  public static final FeatureKey<VolumesSpec> VOLUMES =
       key("volumes", Type.mapping(KEYS), "Settings for the volumes of the add-on `local-storage`.")
           .example(example("", ""))
           .onChange("Mainstay updates the backup service on every node. No backup is deleted.")
           .readWithFiles(
-              Optional.empty(),
-              (top, fields) -> Optional.of(read(top.section("volumes"), fields)),
-              backup -> Key.write(KEYS, backup));
+              VolumesSpec.DEFAULT,
+              (top, fields) ->
+                  Optional.of(
+                      new VolumesSpec(
+                          read(top.section("volumes"), fields),
+                          keepDeleted(top.section("volumes")))),
+              volumes -> Key.write(KEYS, volumes));
 
   private VolumeBackupKeys() {}
 
   /** The backups of {@code spec}. Without the add-on, the key has no effect. */
   public static Optional<VolumeBackupSpec> of(ClusterSpec spec) {
-    return spec.get(VOLUMES).filter(_ -> spec.has(BuiltInAddon.LOCAL_STORAGE));
+    return spec.get(VOLUMES).backup().filter(_ -> spec.has(BuiltInAddon.LOCAL_STORAGE));
   }
 
   private static String example(String moreKeys, String moreBucketKeys) {
@@ -105,6 +123,19 @@ public final class VolumeBackupKeys {
         .flatMap(_ -> fields.bucket(backup))
         .flatMap(
             bucket -> password.map(secret -> new VolumeBackupSpec(every, keep, bucket, secret)));
+  }
+
+  private static Duration keepDeleted(Section volumes) {
+    Optional<String> text = volumes.text("keepDeleted");
+    Optional<Duration> valid = text.flatMap(GoDuration::parse);
+    if (text.isPresent() && valid.isEmpty()) {
+      volumes.error(
+          ClusterFileError.INVALID_DURATION,
+          "keepDeleted",
+          GoDuration.whyInvalid(text.get()),
+          "Use a value such as 7d or 12h.");
+    }
+    return valid.orElse(VolumesSpec.DEFAULT.keepDeleted());
   }
 
   private static Optional<Duration> every(Section backup) {

@@ -112,6 +112,7 @@ public final class DestroyOperation implements Operation {
     List<String> costs = new ArrayList<>(provided.provider().otherCosts());
     file.etcdBackup().bucket().ifPresent(_ -> costs.add("the bucket with the etcd backups"));
     file.get(VolumeBackupKeys.VOLUMES)
+        .backup()
         .ifPresent(_ -> costs.add("the bucket with the backups of volumes"));
     file.machines().stream()
         .filter(NodeSpec::hasMachine)

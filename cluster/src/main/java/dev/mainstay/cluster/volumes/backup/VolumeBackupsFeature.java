@@ -45,7 +45,8 @@ public final class VolumeBackupsFeature implements Feature {
       }
       return List.of(unusable.asProblem().asWarning());
     }
-    return spec.get(VolumeBackupKeys.VOLUMES).isPresent() && !spec.has(BuiltInAddon.LOCAL_STORAGE)
+    return spec.get(VolumeBackupKeys.VOLUMES).backup().isPresent()
+            && !spec.has(BuiltInAddon.LOCAL_STORAGE)
         ? List.of(
             Problem.warning(
                 VolumeError.VOLUME_BACKUP_SETTINGS_INVALID,
