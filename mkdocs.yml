@@ -78,6 +78,7 @@ nav:
           - docs/tasks/back-up-volumes.md
           - docs/tasks/restore-volumes.md
           - docs/tasks/lost-volumes.md
+          - docs/tasks/accept-a-loss.md
           - docs/tasks/failover.md
           - docs/tasks/fencing.md
           - docs/tasks/autopilot.md

@@ -259,6 +259,7 @@ final class ArchitectureTest {
                 "checks.cluster",
                 "steps",
                 "pipeline",
+                "nodes.gate",
                 "nodes.cloud.state")
             .map("dev.mainstay.cluster."::concat)
             .toArray(String[]::new);

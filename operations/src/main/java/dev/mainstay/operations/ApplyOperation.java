@@ -316,7 +316,7 @@ public final class ApplyOperation implements Operation {
                         .map(ServerPlan.Summary::text)
                         .stream())
                 .toList(),
-            Optional.empty(),
+            changes.danger(),
             new Proposal.Wording(
                 nothingToDo(changes, request.only()),
                 success(changes, request.only()),

@@ -8,7 +8,6 @@ import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
-import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.SuggestedCommand;
 import java.time.Duration;
@@ -42,6 +41,7 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
   private static final String REMOVABLE = "removable";
   private static final String DRAIN_TIMEOUT = "drainTimeout";
   private static final String VOLUMES = "volumes";
+  private static final String ACCEPTED_LOSSES = "acceptedLosses";
   private static final String ONLY = "only";
 
   /**
@@ -77,6 +77,7 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
                         names(facts, REPLACED), Duration.parse(timeout), names(facts, REBOOTED))
                     .rebooting(Boolean.parseBoolean(facts.get(REBOOT_REQUIRED)))
                     .updatingOs(names(facts, OS_UPDATED))
+                    .acceptingLosses(words(facts, ACCEPTED_LOSSES))
                     .updatingEveryOs(Boolean.parseBoolean(facts.get(UPDATES_EVERY_OS)))
                     .handlingVolumes(
                         VolumeHandling.valueOf(
@@ -103,27 +104,15 @@ public record ApplyRequest(PlanChanges.Wishes options, Set<NodeName> removable, 
         options.drainTimeout().toString(),
         VOLUMES,
         options.volumes().name(),
+        ACCEPTED_LOSSES,
+        String.join(" ", new TreeSet<>(options.acceptedLosses())),
         ONLY,
         String.join(" ", only));
   }
 
   /** The command that makes this request. */
   SuggestedCommand command() {
-    Duration timeout = options.drainTimeout();
-    return mainstay(
-        "apply"
-            + NodeOptions.text("--replace", options.replaced())
-            + NodeOptions.text("--reboot", options.rebooted())
-            + (options.rebootsRequired() ? " --reboot-required" : "")
-            + (options.updatesEveryOs()
-                ? " --update-os"
-                : NodeOptions.text("--update-os", options.osUpdated()))
-            + NodeOptions.text("--remove", removable)
-            + options.volumes().option()
-            + only.stream().map(phase -> " --only " + phase).collect(Collectors.joining())
-            + (timeout.equals(PlanChanges.Wishes.NONE.drainTimeout())
-                ? ""
-                : " --drain-timeout " + GoDuration.text(timeout)));
+    return mainstay(new ApplyChanges.Request(options, removable, false, only).arguments());
   }
 
   /** The same with {@code nodes} in {@code --replace} instead of {@code --remove}. */

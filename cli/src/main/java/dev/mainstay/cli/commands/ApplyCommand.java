@@ -24,7 +24,7 @@ public final class ApplyCommand extends ClusterCommand {
       description =
           "Confirm the removal of the node or add-on NAME, which you have deleted from the cluster"
               + " file. For a node of a group or a stray server, this also confirms the deletion of"
-              + " the server with the data that cannot move. Can be repeated.")
+              + " the server. Can be repeated.")
   List<String> remove = List.of();
 
   public ApplyCommand(Session session) {

@@ -8,6 +8,7 @@ import dev.mainstay.operations.ApplyRequest;
 import dev.mainstay.operations.NodeOptions;
 import java.time.Duration;
 import java.util.List;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Mutable (filled by picocli): the options that {@code plan} and {@code apply} share. */
@@ -21,8 +22,7 @@ public final class ApplyOptions {
           "Reinstall node NAME on the machine at its address in the cluster file. That machine can"
               + " be a new one or the node's current one. The old node is removed from the cluster"
               + " first. Also confirms that NAME moves between masters and workers. A node of a"
-              + " group gets a successor instead, and its server is deleted with the data that"
-              + " cannot move. Can be repeated.")
+              + " group gets a successor instead, and its server is deleted. Can be repeated.")
   List<String> replace = List.of();
 
   @Option(
@@ -62,16 +62,18 @@ public final class ApplyOptions {
   @Option(
       names = "--move-volumes",
       description =
-          "Move the volumes of the add-on local-storage to other nodes before a listed node is"
-              + " removed or replaced. For a node of a group, this is the default.")
+          "Move the volumes of the add-on local-storage to other nodes before a node is removed or"
+              + " replaced. This is the default.")
   boolean moveVolumes;
 
   @Option(
       names = "--abandon-volumes",
       description =
-          "Neither move nor restore the volumes of the nodes that are removed or replaced. A"
-              + " deleted server takes them with it.")
+          "Neither move nor restore the volumes of the nodes that are removed or replaced, and"
+              + " accept the loss of all data on the nodes that the command names.")
   boolean abandonVolumes;
+
+  @Mixin LossOptions losses = new LossOptions();
 
   @Option(
       names = "--only",
@@ -107,6 +109,7 @@ public final class ApplyOptions {
                 moveVolumes
                     ? VolumeHandling.MOVE
                     : abandonVolumes ? VolumeHandling.ABANDON : VolumeHandling.DEFAULT)
+            .acceptingLosses(losses.accepted())
             .rebooting(rebootRequired)
             .updatingEveryOs(updateOs.contains(EVERY_NODE))
             .updatingOs(

@@ -9,7 +9,9 @@ import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
 import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.cluster.nodes.gate.AnnouncedLosses;
 import dev.mainstay.cluster.nodes.gate.Consent;
+import dev.mainstay.cluster.nodes.gate.LossGate;
 import dev.mainstay.cluster.nodes.gate.Removal;
 import dev.mainstay.cluster.nodes.gate.RemovalGate;
 import dev.mainstay.cluster.nodes.remove.KnownLogins;
@@ -24,6 +26,7 @@ import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.steps.VerifyCluster;
+import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Phase;
@@ -35,6 +38,7 @@ import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
@@ -100,6 +104,38 @@ public final class ApplyChanges {
       removable = Set.copyOf(removable);
       only = List.copyOf(only);
     }
+
+    /** The arguments of the command that makes this request. */
+    public String arguments() {
+      Duration timeout = wishes.drainTimeout();
+      return "apply"
+          + options("--replace", wishes.replaced())
+          + options("--reboot", wishes.rebooted())
+          + (wishes.rebootsRequired() ? " --reboot-required" : "")
+          + (wishes.updatesEveryOs() ? " --update-os" : options("--update-os", wishes.osUpdated()))
+          + options("--remove", removable)
+          + wishes.volumes().option()
+          + LossGate.options(wishes.acceptedLosses())
+          + only.stream().map(phase -> " --only " + phase).collect(Collectors.joining())
+          + (timeout.equals(PlanChanges.Wishes.NONE.drainTimeout())
+              ? ""
+              : " --drain-timeout " + GoDuration.text(timeout));
+    }
+
+    private static String options(String option, Set<NodeName> names) {
+      return names.stream()
+          .sorted()
+          .map(name -> " " + option + " " + name)
+          .collect(Collectors.joining());
+    }
+
+    private Consent consent() {
+      return new Consent(
+          planIsShown ? Consent.Level.REVIEWED : Consent.Level.NONE,
+          Stream.concat(removable.stream(), wishes.replaced().stream()).collect(Collectors.toSet()),
+          wishes.acceptedLosses(),
+          wishes.volumes() == VolumeHandling.ABANDON);
+    }
   }
 
   /**
@@ -138,7 +174,8 @@ public final class ApplyChanges {
                 spec,
                 bundle,
                 includesAddons ? request.wishes() : request.wishes().inspectingAddons(false))
-            .only(request.only());
+            .only(request.only())
+            .withLosses(hosts);
     if (changes.onlyWaits() && spec.get(AutopilotFeature.OWN_CHANGES).isEmpty()) {
       LastingProblems.refuseToWait(
           new ShowStatus(hosts, clock).look(spec, Duration.ofSeconds(10)).status(),
@@ -237,6 +274,22 @@ public final class ApplyChanges {
   public static void refuseUnconfirmed(Changes changes, Request request) {
     refuseUnnamed(changes, request);
     refuseUnnamedRoleChanges(changes, request);
+    refuseLosses(changes, request);
+  }
+
+  /** Throws {@link Failure.Refused} if the plan loses data, and nobody has accepted that. */
+  public static void refuseLosses(Changes changes, Request request) {
+    String command =
+        changes
+            .spec()
+            .get(ServerRemovalFeature.PERMIT)
+            .map(ServerRemovalFeature.Permit::command)
+            .orElseGet(request::arguments);
+    new LossGate(request.consent())
+        .refusal(changes.losses(), command)
+        .ifPresent(refusal -> {
+          throw refusal;
+        });
   }
 
   /** Nobody loses a node or an add-on because a line was lost from a file. */
@@ -277,7 +330,11 @@ public final class ApplyChanges {
                       .map(name -> "--remove " + name)
                       .collect(
                           Collectors.joining(
-                              " ", "apply ", request.wishes().volumes().option() + " --yes")))));
+                              " ",
+                              "apply ",
+                              request.wishes().volumes().option()
+                                  + LossGate.options(request.wishes().acceptedLosses())
+                                  + " --yes")))));
     }
   }
 
@@ -308,7 +365,11 @@ public final class ApplyChanges {
                       .map(name -> "--replace " + name)
                       .collect(
                           Collectors.joining(
-                              " ", "apply ", request.wishes().volumes().option() + " --yes")))));
+                              " ",
+                              "apply ",
+                              request.wishes().volumes().option()
+                                  + LossGate.options(request.wishes().acceptedLosses())
+                                  + " --yes")))));
     }
   }
 
@@ -389,6 +450,7 @@ public final class ApplyChanges {
      */
     public Result carryOut(List<RunListener<Action>> listeners) throws InterruptedException {
       lock.ensureHeld();
+      refuseLosses(changes, request);
       StepContext steps =
           new StepContext(
               changes.spec(),
@@ -398,6 +460,7 @@ public final class ApplyChanges {
               new Observe(hosts, clock),
               lock,
               ControlPlane.PATIENCE);
+      steps.shared(AnnouncedLosses.class, () -> new AnnouncedLosses(changes.losses()));
       Map<Step<Action>, StepResult> results =
           new Apply<>(goal.map(spec -> withFinalCheck(steps, spec)).orElse(steps), listeners, stop)
               .run(changes.plan());

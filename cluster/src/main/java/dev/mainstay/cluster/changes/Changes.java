@@ -3,12 +3,14 @@ package dev.mainstay.cluster.changes;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.Features;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.checks.cluster.NodeStartup;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.diff.FindFileDiffs;
 import dev.mainstay.cluster.logins.KeysFeature;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
 import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -16,6 +18,8 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
@@ -57,6 +61,8 @@ public final class Changes {
   /** What the plan is limited to, if it only prepares the nodes for another plan. */
   private final Optional<String> limit;
 
+  private final List<Loss> losses;
+
   Changes(
       ClusterSpec spec,
       ClusterFacts facts,
@@ -64,7 +70,7 @@ public final class Changes {
       List<String> inputs,
       Plan<Action> plan,
       List<Problem> problems) {
-    this(spec, facts, bundle, inputs, plan, problems, Optional.empty());
+    this(spec, facts, bundle, inputs, plan, problems, Optional.empty(), List.of());
   }
 
   private Changes(
@@ -74,8 +80,10 @@ public final class Changes {
       List<String> inputs,
       Plan<Action> plan,
       List<Problem> problems,
-      Optional<String> limit) {
+      Optional<String> limit,
+      List<Loss> losses) {
     this.limit = limit;
+    this.losses = List.copyOf(losses);
     this.spec = spec;
     this.facts = facts;
     this.bundle = bundle;
@@ -92,12 +100,32 @@ public final class Changes {
 
   /** The same with steps added or left out. */
   public Changes with(Plan<Action> other) {
-    return new Changes(spec, facts, bundle, inputs, other, problems, limit);
+    return new Changes(spec, facts, bundle, inputs, other, problems, limit, losses);
+  }
+
+  /** The same with the losses that the features declare for its steps. */
+  Changes withLosses(Hosts hosts) throws InterruptedException {
+    Set<Loss> found = new LinkedHashSet<>();
+    for (Feature feature : Features.ALL) {
+      found.addAll(feature.losses(hosts, new ClusterState(spec, spec, facts), plan));
+    }
+    List<Problem> warnings = new ArrayList<>(problems);
+    found.stream().map(Loss::warning).filter(one -> !problems.contains(one)).forEach(warnings::add);
+    return new Changes(spec, facts, bundle, inputs, plan, warnings, limit, List.copyOf(found));
+  }
+
+  List<Loss> losses() {
+    return losses;
+  }
+
+  /** The sentence that names the data that the plan loses; empty if there is none. */
+  public Optional<String> danger() {
+    return Loss.danger(losses);
   }
 
   /** Marks a plan that contains only {@code part}, and leaves the rest to another plan. */
   Changes limitedTo(String part) {
-    return new Changes(spec, facts, bundle, inputs, plan, problems, Optional.of(part));
+    return new Changes(spec, facts, bundle, inputs, plan, problems, Optional.of(part), losses);
   }
 
   /**
@@ -177,7 +205,8 @@ public final class Changes {
         inputs,
         safe,
         problems,
-        Optional.of("the changes that are safe while the API cannot be queried"));
+        Optional.of("the changes that are safe while the API cannot be queried"),
+        losses);
   }
 
   public ClusterSpec spec() {
@@ -310,7 +339,7 @@ public final class Changes {
                     mainstay("plan")));
           });
     }
-    return new Changes(spec, facts, bundle, inputs, plan.only(part), problems, limit);
+    return new Changes(spec, facts, bundle, inputs, plan.only(part), problems, limit, losses);
   }
 
   /** What is worth knowing and stops nothing. */

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,7 @@ public final class PlanChanges {
    * @param osUpdated the nodes that get operating system updates
    * @param updatesEveryOs whether all provisioned nodes get them
    * @param volumes what happens to the volumes of the nodes that leave
+   * @param acceptedLosses the names of the data that may be lost even if nobody reviews the plan
    */
   public record Wishes(
       Set<NodeName> replaced,
@@ -65,7 +67,8 @@ public final class PlanChanges {
       boolean inspectsAddons,
       Set<NodeName> osUpdated,
       boolean updatesEveryOs,
-      VolumeHandling volumes) {
+      VolumeHandling volumes,
+      Set<String> acceptedLosses) {
     /** Replaces and reboots no node, and gives a drain five minutes. */
     public static final Wishes NONE = new Wishes(Set.of(), Duration.ofMinutes(5), Set.of());
 
@@ -121,6 +124,46 @@ public final class PlanChanges {
           VolumeHandling.DEFAULT);
     }
 
+    public Wishes(
+        Set<NodeName> replaced,
+        Duration drainTimeout,
+        Set<NodeName> rebooted,
+        boolean rebootsRequired,
+        Optional<ClusterBackup> backup,
+        boolean inspectsAddons,
+        Set<NodeName> osUpdated,
+        boolean updatesEveryOs,
+        VolumeHandling volumes) {
+      this(
+          replaced,
+          drainTimeout,
+          rebooted,
+          rebootsRequired,
+          backup,
+          inspectsAddons,
+          osUpdated,
+          updatesEveryOs,
+          volumes,
+          Set.of());
+    }
+
+    /** The same, with {@code names} added to {@link #acceptedLosses}. */
+    public Wishes acceptingLosses(Collection<String> names) {
+      Set<String> all = new HashSet<>(acceptedLosses);
+      all.addAll(names);
+      return new Wishes(
+          replaced,
+          drainTimeout,
+          rebooted,
+          rebootsRequired,
+          backup,
+          inspectsAddons,
+          osUpdated,
+          updatesEveryOs,
+          volumes,
+          all);
+    }
+
     /** The same, with another value of {@link #volumes}. */
     public Wishes handlingVolumes(VolumeHandling other) {
       return new Wishes(
@@ -132,7 +175,8 @@ public final class PlanChanges {
           inspectsAddons,
           osUpdated,
           updatesEveryOs,
-          other);
+          other,
+          acceptedLosses);
     }
 
     /** The same, with another value of {@link #rebootsRequired}. */
@@ -146,7 +190,8 @@ public final class PlanChanges {
           inspectsAddons,
           osUpdated,
           updatesEveryOs,
-          volumes);
+          volumes,
+          acceptedLosses);
     }
 
     /** The same, with another value of {@link #inspectsAddons}. */
@@ -160,7 +205,8 @@ public final class PlanChanges {
           inspects,
           osUpdated,
           updatesEveryOs,
-          volumes);
+          volumes,
+          acceptedLosses);
     }
 
     /** The same, with another value of {@link #osUpdated}. */
@@ -174,7 +220,8 @@ public final class PlanChanges {
           inspectsAddons,
           nodes,
           updatesEveryOs,
-          volumes);
+          volumes,
+          acceptedLosses);
     }
 
     /** The same, with another value of {@link #updatesEveryOs}. */
@@ -188,7 +235,8 @@ public final class PlanChanges {
           inspectsAddons,
           osUpdated,
           every,
-          volumes);
+          volumes,
+          acceptedLosses);
     }
 
     /** The options of a later plan of the same run, with the nodes that are still to be done. */
@@ -202,7 +250,8 @@ public final class PlanChanges {
           inspectsAddons,
           osUpdated,
           updatesEveryOs,
-          volumes);
+          volumes,
+          acceptedLosses);
     }
 
     boolean updatesAnyOs() {
@@ -218,6 +267,7 @@ public final class PlanChanges {
       replaced = Set.copyOf(replaced);
       rebooted = Set.copyOf(rebooted);
       osUpdated = Set.copyOf(osUpdated);
+      acceptedLosses = Set.copyOf(acceptedLosses);
     }
 
     /**

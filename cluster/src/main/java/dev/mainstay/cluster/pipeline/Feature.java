@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.pipeline;
 
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
@@ -64,6 +65,16 @@ public interface Feature {
 
   /** Checks the finished plan against the running cluster, and returns warnings. */
   default List<Problem> review(Hosts hosts, PlanInput input, Plan<Action> plan)
+      throws InterruptedException {
+    return List.of();
+  }
+
+  /**
+   * The data that the steps of {@code plan} destroy or leave behind. The plan names it, and runs
+   * only if the {@code LossGate} allows it. The step that destroys it must check again with {@code
+   * StepContext.announced}. A query that fails must throw.
+   */
+  default List<Loss> losses(Hosts hosts, ClusterState cluster, Plan<Action> plan)
       throws InterruptedException {
     return List.of();
   }

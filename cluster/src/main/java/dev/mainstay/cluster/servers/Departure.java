@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.servers;
 
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.gate.Removal;
 import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.model.NodeName;
@@ -14,7 +15,7 @@ import java.util.Optional;
  */
 public record Departure(Removal removal, Optional<Server> server, Optional<NodeName> successor) {
   /** A server that is not a node. */
-  public static Departure stray(Server server, List<String> data) {
+  public static Departure stray(Server server, List<Loss> data) {
     Removal.Cause cause = Labels.isLeaving(server) ? Removal.Cause.BEGUN : Removal.Cause.STRAY;
     return new Departure(
         new Removal(Labels.node(server), cause, false, data),

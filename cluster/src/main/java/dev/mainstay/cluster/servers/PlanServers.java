@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.servers;
 
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.gate.Removal;
 import dev.mainstay.cluster.nodes.gate.Removal.Cause;
 import dev.mainstay.cluster.providers.Offer;
@@ -36,7 +37,7 @@ public final class PlanServers {
   private final ClusterSpec file;
   private final Inventory inventory;
   private final Prices prices;
-  private final Map<String, List<String>> data;
+  private final Map<String, List<Loss>> data;
   private final Map<String, Map<String, Long>> moves;
   private final Set<NodeName> takenNames = new HashSet<>();
   private final List<Server> kept = new ArrayList<>();
@@ -48,7 +49,7 @@ public final class PlanServers {
 
   /** {@code data} has what is lost with each server, by its ID. */
   public PlanServers(
-      ClusterSpec file, Inventory inventory, Prices prices, Map<String, List<String>> data) {
+      ClusterSpec file, Inventory inventory, Prices prices, Map<String, List<Loss>> data) {
     this(file, inventory, prices, data, Map.of());
   }
 
@@ -57,7 +58,7 @@ public final class PlanServers {
       ClusterSpec file,
       Inventory inventory,
       Prices prices,
-      Map<String, List<String>> data,
+      Map<String, List<Loss>> data,
       Map<String, Map<String, Long>> moves) {
     this.moves = moves;
     this.file = file;
@@ -213,7 +214,7 @@ public final class PlanServers {
         successor);
   }
 
-  private List<String> dataOf(Server server) {
+  private List<Loss> dataOf(Server server) {
     return data.getOrDefault(server.id(), List.of());
   }
 
@@ -222,7 +223,7 @@ public final class PlanServers {
   }
 
   private boolean hasData(Server server) {
-    return !dataOf(server).isEmpty();
+    return dataOf(server).stream().anyMatch(Loss::needsConsent);
   }
 
   private List<Server> usableNewcomers(NodeGroup group, Set<NodeName> excluded) {

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.servers;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
@@ -89,13 +90,13 @@ public record ServerHealth(ClusterSpec file, Inventory inventory) {
   }
 
   /** {@code data} is what the server is known to have. */
-  public static Problem stray(Server server, Prices prices, List<String> data) {
+  public static Problem stray(Server server, Prices prices, List<Loss> data) {
     return Problem.warning(
         ServerError.SERVER_STRAY,
         server.label(Labels.NODE),
         prices.describe(server)
             + " is not a node of the cluster"
-            + (data.isEmpty() ? "" : ", and has " + String.join(", ", data)),
+            + (data.isEmpty() ? "" : ", and has " + Loss.join(data)),
         Message.of(
             "If an apply or autopilot is adding it, wait. If an apply was interrupted, run it"
                 + " again. If the server was once a node, its disk may hold data. To delete both,"

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.servers;
 
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.providers.Resource;
 import dev.mainstay.cluster.providers.Server;
@@ -149,7 +150,7 @@ public record ServerSteps(OwnServers servers, Prices prices) {
   }
 
   /** The step that deletes a server with the {@code data} that is lost with it. */
-  public Step<Action> deletion(Server server, List<String> data, Action action) {
+  public Step<Action> deletion(Server server, List<Loss> data, Action action) {
     String node = server.label(Labels.NODE);
     // Two servers can have the label of one node.
     return new Step<>(
@@ -163,10 +164,10 @@ public record ServerSteps(OwnServers servers, Prices prices) {
   }
 
   /** What is lost with the server. */
-  public String describe(Server server, List<String> data) {
+  public String describe(Server server, List<Loss> data) {
     return prices.describe(server)
         + " with its disk"
-        + (data.isEmpty() ? "" : ", including " + String.join(", ", data));
+        + (data.isEmpty() ? "" : ", including " + Loss.join(data));
   }
 
   /** The plan that deletes everything. */

@@ -4,6 +4,7 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.lock.Relock;
+import dev.mainstay.cluster.nodes.gate.AnnouncedLosses;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
@@ -87,6 +88,11 @@ public record StepContext(
   /** The one instance of {@code type} in this run. */
   public <T> T shared(Class<T> type, Supplier<T> create) {
     return type.cast(state.computeIfAbsent(type, _ -> create.get()));
+  }
+
+  /** The losses that the gate has allowed for this plan. */
+  public AnnouncedLosses announced() {
+    return shared(AnnouncedLosses.class, () -> AnnouncedLosses.NONE);
   }
 
   public KubeadmConfig.HostTraits traits() {

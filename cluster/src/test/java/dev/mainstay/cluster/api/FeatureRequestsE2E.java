@@ -21,6 +21,7 @@ import dev.mainstay.cluster.nodes.details.InspectNode;
 import dev.mainstay.cluster.nodes.details.NodeDetails;
 import dev.mainstay.cluster.nodes.drain.FindBlockingBudgets;
 import dev.mainstay.cluster.nodes.drain.FindLonePods;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.labels.ChangeLabels;
 import dev.mainstay.cluster.nodes.upgrade.FindRemovedApis;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -275,6 +276,7 @@ final class FeatureRequestsE2E {
     KubernetesName node = new KubernetesName("w2.demo.internal");
     FindNodeData data = new FindNodeData(remote, SPEC.masters());
     assertThat(data.on(node))
+        .map(Loss::what)
         .containsExactly(
             "the local volume default/data",
             "the hostPath volume unpinned",

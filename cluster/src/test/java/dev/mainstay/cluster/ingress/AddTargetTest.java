@@ -78,7 +78,8 @@ final class AddTargetTest {
                 node -> {
                   throw new AssertionError(node);
                 },
-                Optional.empty())));
+                Optional.empty(),
+                "apply")));
   }
 
   private static ClusterSpec repairing(ClusterSpec spec) {

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.providers.Offer;
 import dev.mainstay.cluster.providers.Provider;
 import dev.mainstay.cluster.providers.Server;
@@ -36,7 +37,7 @@ final class PlanServersTest {
 
   private final List<Server> servers = new ArrayList<>();
   private final List<Member> members = new ArrayList<>();
-  private final Map<String, List<String>> data = new HashMap<>();
+  private final Map<String, List<Loss>> data = new HashMap<>();
   private int last;
 
   private static Offer offer(String type, String location, int price) {
@@ -107,7 +108,7 @@ final class PlanServersTest {
     assertThat(plan(file("old", "masters: 3")).deletions())
         .extracting(Server::name)
         .containsExactly("m2");
-    Stream.of("id1", "id2").forEach(id -> data.put(id, List.of("a volume")));
+    Stream.of("id1", "id2").forEach(id -> data.put(id, List.of(Loss.of("shop/data", "a volume"))));
     assertThat(plan(file("old", "masters: 3")).deletions())
         .extracting(Server::name)
         .containsExactly("m4");

@@ -84,9 +84,11 @@ record TaskPlans(ManagedCluster target, KnownAbsent hosts, AppliedSpec applied, 
   /** The next plan, which the policy allows. Its checks call {@code suspend} to stop the run. */
   Changes next(Consumer<String> suspend) throws InterruptedException {
     Changes changes = ordinaryPlan();
+
     StepPolicy policy = new StepPolicy(target.spec(), task.changes());
     Plan<Action> plan =
         policy.check(task.onlyMoves() ? policy.withoutUpgrade(changes.plan()) : changes.plan());
+    ApplyChanges.refuseLosses(changes, request());
     // A joined spare stays in any case, and another attempt would not repeat the test.
     plan = VerifyFeature.onlyWarning(plan);
     Optional<NodeSpec> rebooted =

@@ -3,6 +3,7 @@ package dev.mainstay.operations.servers;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.nodes.gate.Consent;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.gate.RemovalGate;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.providers.Resource;
@@ -143,7 +144,7 @@ public final class DestroyOperation implements Operation {
 
   /** Whoever confirms a destruction names all its servers. */
   private List<Departure> departures(Inventory inventory) throws InterruptedException {
-    Map<String, List<String>> data = dataIfAvailable(inventory);
+    Map<String, List<Loss>> data = dataIfAvailable(inventory);
     List<Departure> all =
         inventory.servers().stream()
             .map(server -> Departure.stray(server, data.getOrDefault(server.id(), List.of())))
@@ -157,7 +158,8 @@ public final class DestroyOperation implements Operation {
     RemovalGate gate =
         new RemovalGate(
             new Consent(
-                Consent.Level.YES, all.stream().map(Departure::node).collect(Collectors.toSet())),
+                Consent.Level.REVIEWED,
+                all.stream().map(Departure::node).collect(Collectors.toSet())),
             isInDoubt,
             false);
     if ((all.isEmpty() && isInDoubt)
@@ -168,10 +170,9 @@ public final class DestroyOperation implements Operation {
   }
 
   /** The confirmation covers all data, so an unhealthy cluster can be destroyed too. */
-  private Map<String, List<String>> dataIfAvailable(Inventory inventory)
-      throws InterruptedException {
+  private Map<String, List<Loss>> dataIfAvailable(Inventory inventory) throws InterruptedException {
     try {
-      return provided.data(inventory, data -> data.on(inventory.servers()));
+      return provided.data(inventory, data -> data.on(inventory.servers(), _ -> Set.of()));
     } catch (Failure _) {
       return Map.of();
     }

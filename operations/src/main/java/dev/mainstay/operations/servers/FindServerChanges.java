@@ -1,6 +1,7 @@
 package dev.mainstay.operations.servers;
 
 import dev.mainstay.cluster.nodes.gate.Consent;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.gate.RemovalGate;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.providers.ProviderError;
@@ -50,7 +51,7 @@ record FindServerChanges(
     Optional<Failure> failedOrder) {
   ServerChanges find(Consent.Level level) throws InterruptedException {
     Inventory inventory = inventory();
-    Consent consent = new Consent(level, request.named());
+    Consent consent = request.consent(level);
     if (!inventory.doubt().isEmpty()) {
       return inDoubt(inventory, consent);
     }
@@ -152,7 +153,7 @@ record FindServerChanges(
   private ServerPlan plan(
       Inventory inventory,
       Prices prices,
-      Map<String, List<String>> data,
+      Map<String, List<Loss>> data,
       Map<String, Map<String, Long>> moves) {
     return new PlanServers(request.file(), inventory, prices, data, moves)
         .plan(request.removable(), request.replaced());
@@ -184,15 +185,26 @@ record FindServerChanges(
                       candidates.stream()
                           .filter(server -> request.movesVolumes() && isServing(inventory, server))
                           .toList());
-              return plan(inventory, prices, data.on(candidates, moves), moves);
+              List<Server> dead =
+                  candidates.stream()
+                      .filter(server ->
+                          request.movesVolumes()
+                              && isMember(inventory, server)
+                              && inventory.isDown(Labels.node(server)))
+                      .toList();
+              return plan(inventory, prices, data.on(candidates, data.saved(moves, dead)), moves);
             });
   }
 
   private static boolean isServing(Inventory inventory, Server server) {
     return !inventory.isDown(Labels.node(server))
         && !Labels.isLeaving(server)
-        && inventory.members().stream()
-            .anyMatch(member -> inventory.serverOf(member).equals(Optional.of(server)));
+        && isMember(inventory, server);
+  }
+
+  private static boolean isMember(Inventory inventory, Server server) {
+    return inventory.members().stream()
+        .anyMatch(member -> inventory.serverOf(member).equals(Optional.of(server)));
   }
 
   private ServerPlan orderable(ServerPlan plan) throws InterruptedException {

@@ -3,12 +3,15 @@ package dev.mainstay.operations.servers;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.ChangeError;
+import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.nodes.gate.LossGate;
 import dev.mainstay.cluster.nodes.gate.Removal;
 import dev.mainstay.cluster.nodes.gate.RemovalGate;
 import dev.mainstay.cluster.nodes.gate.RemovalGate.Verdict;
 import dev.mainstay.cluster.servers.Departure;
 import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.cluster.servers.ServerSteps;
+import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
@@ -17,17 +20,23 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Explains why the removal gate has not allowed some of the {@code members} to leave. */
-record HeldRemovals(RemovalGate gate, List<Departure> members, ServerSteps steps) {
+/**
+ * Explains why the removal gate has not allowed some of the {@code members} to leave.
+ *
+ * @param members also includes the stray servers that the command names
+ * @param command the whole apply with its options
+ */
+record HeldRemovals(RemovalGate gate, List<Departure> members, ServerSteps steps, String command) {
   /**
-   * The refusal of the whole apply. Its user has asked for fewer nodes without naming them, or a
-   * node is partly removed and cannot stay.
+   * The refusal of the whole apply. Its user has asked for fewer nodes without naming them, or has
+   * named a node with data, or a node is partly removed and cannot stay.
    */
   Optional<Failure> immediate() {
     return refusal(
         members.stream()
             .filter(one ->
                 gate.decide(one.removal()) == Verdict.NEEDS_NAME
+                    || isNamed(one)
                     || one.removal().cause() == Removal.Cause.BEGUN)
             .toList());
   }
@@ -40,8 +49,30 @@ record HeldRemovals(RemovalGate gate, List<Departure> members, ServerSteps steps
   private Optional<Failure> refusal(List<Departure> departures) {
     return with(departures, Verdict.NEEDS_NAME)
         .map(this::needsName)
+        .or(() ->
+            new LossGate(gate.consent())
+                .refusal(refusedData(departures.stream().filter(this::isNamed)), command))
         .or(() -> with(departures, Verdict.NEEDS_YES).map(this::needsYes))
         .or(() -> with(departures, Verdict.HAS_DATA).map(this::hasData));
+  }
+
+  private boolean isNamed(Departure departure) {
+    return gate.consent().named().contains(departure.node());
+  }
+
+  private List<Loss> refusedData(Stream<Departure> departures) {
+    return departures.flatMap(one -> gate.refusedData(one.removal()).stream()).toList();
+  }
+
+  /** The options that accept the loss of the data of {@code departures}, and the current ones. */
+  private String accepting(Stream<Departure> departures) {
+    return gate.consent().abandonsVolumes()
+        ? VolumeHandling.ABANDON.option() + LossGate.options(gate.consent().accepted())
+        : LossGate.options(
+            Stream.concat(
+                    gate.consent().accepted().stream(),
+                    refusedData(departures).stream().map(Loss::name))
+                .toList());
   }
 
   private Optional<List<Departure>> with(List<Departure> departures, Verdict verdict) {
@@ -51,7 +82,7 @@ record HeldRemovals(RemovalGate gate, List<Departure> members, ServerSteps steps
   }
 
   private Failure needsName(List<Departure> held) {
-    boolean hasData = held.stream().anyMatch(one -> !one.removal().data().isEmpty());
+    boolean hasData = held.stream().anyMatch(one -> one.removal().hasData());
     Stream<NodeName> named =
         members.stream()
             .filter(one -> one.removal().cause() == Removal.Cause.SURPLUS)
@@ -64,7 +95,12 @@ record HeldRemovals(RemovalGate gate, List<Departure> members, ServerSteps steps
             "With `--yes` or without a terminal, Mainstay deletes only the servers that you name."
                 + " To keep them, restore their group and its count. %s, run %s.",
             hasData ? "Move the data first. To lose it instead" : "To delete them",
-            mainstay("apply" + options("--remove", Stream.concat(named, names(held))) + " --yes")));
+            mainstay(
+                "apply"
+                    + options("--remove", Stream.concat(named, names(held)))
+                    + accepting(
+                        Stream.concat(held.stream(), members.stream().filter(this::isNamed)))
+                    + " --yes")));
   }
 
   private Failure needsYes(List<Departure> held) {
@@ -83,7 +119,7 @@ record HeldRemovals(RemovalGate gate, List<Departure> members, ServerSteps steps
         "these nodes are not replaced, because they have local data:" + list(held),
         Message.of(
             "Move the data first. To lose it instead, run %s.",
-            mainstay("apply" + options("--replace", names(held)))));
+            mainstay("apply" + options("--replace", names(held)) + accepting(held.stream()))));
   }
 
   private String list(List<Departure> held) {

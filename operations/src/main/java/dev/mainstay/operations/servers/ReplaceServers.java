@@ -3,6 +3,7 @@ package dev.mainstay.operations.servers;
 import dev.mainstay.cluster.autopilot.AutopilotReason;
 import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.servers.Departure;
@@ -87,6 +88,7 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
     Inventory before = refuseChanges(one);
     apply(
         target(before, Stream.concat(before.members().stream(), Stream.of(successor)), List.of()),
+        List.of(),
         progress,
         stop);
     Inventory joined = provided.confirmedInventory();
@@ -95,6 +97,7 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
             joined,
             joined.members().stream().filter(member -> !member.name().equals(one.node())),
             List.of(one.departure())),
+        one.departure().removal().data(),
         progress,
         stop);
     provided.inventory(Set.of());
@@ -105,7 +108,12 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
       Inventory inventory, Stream<Member> members, List<Departure> departures) {
     ServerRemovalFeature.Permit permit =
         new ServerRemovalFeature.Permit(
-            steps, departures, Set.of(), node -> changed(node + " has joined"), Optional.empty());
+            steps,
+            departures,
+            Set.of(),
+            node -> changed(node + " has joined"),
+            Optional.empty(),
+            finder.request().whole().arguments());
     return finder
         .provided()
         .cluster()
@@ -115,10 +123,13 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
                 .with(ServerRemovalFeature.PERMIT, Optional.of(permit)));
   }
 
-  private ApplyChanges.Request request() {
+  /** {@code approved} is what the plan of the replacement has named, and the gate has allowed. */
+  private ApplyChanges.Request request(List<Loss> approved) {
     return new ApplyChanges.Request(
         new PlanChanges.Wishes(Set.of(), finder.request().options().drainTimeout(), Set.of())
-            .handlingVolumes(finder.request().options().volumes()),
+            .handlingVolumes(finder.request().options().volumes())
+            .acceptingLosses(finder.request().options().acceptedLosses())
+            .acceptingLosses(approved.stream().map(Loss::name).toList()),
         Set.of(),
         false,
         List.of());
@@ -131,7 +142,8 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
       throw changed(one.node() + " has left");
     }
     ManagedCluster current = target(inventory, inventory.members().stream(), List.of());
-    Optional<String> work = otherWork(finder.nodes().plan(current, request(), false).proposal());
+    Optional<String> work =
+        otherWork(finder.nodes().plan(current, request(List.of()), false).proposal());
     if (work.isPresent()) {
       throw changed(work.get());
     }
@@ -169,7 +181,8 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
         .findFirst();
   }
 
-  private void apply(ManagedCluster cluster, Progress progress, StopSignal stop)
+  private void apply(
+      ManagedCluster cluster, List<Loss> approved, Progress progress, StopSignal stop)
       throws InterruptedException {
     PlanRunner runner =
         new PlanRunner(
@@ -206,7 +219,7 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
             },
             stop);
     runner.markAsNested();
-    finder.nodes().run(cluster, request(), runner);
+    finder.nodes().run(cluster, request(approved), runner);
     PlanResult result = runner.result().plans().getLast();
     if (!result.isDone()) {
       throw result

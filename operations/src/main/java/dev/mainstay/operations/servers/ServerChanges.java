@@ -7,6 +7,7 @@ import dev.mainstay.cluster.changes.ChangeError;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.ingress.PublicAddresses;
 import dev.mainstay.cluster.nodes.gate.Consent;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.gate.RemovalGate;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.servers.Departure;
@@ -82,9 +83,12 @@ record ServerChanges(
         gate,
         wanted
             .removals()
-            .filter(one -> inventory.state() == State.RUNNING && isMember(one))
+            .filter(one ->
+                inventory.state() == State.RUNNING
+                    && (isMember(one) || request().named().contains(one.node())))
             .toList(),
-        steps);
+        steps,
+        request().whole().arguments());
   }
 
   private boolean isMember(Departure departure) {
@@ -188,13 +192,8 @@ record ServerChanges(
     }
     confirmed()
         .removals()
-        .filter(one -> isMember(one) && !one.removal().data().isEmpty())
-        .map(one ->
-            Problem.warning(
-                ServerError.SERVER_IN_USE,
-                one.node().value(),
-                "deleting its server also deletes " + String.join(", ", one.removal().data()),
-                "To keep the data, move it before the node is removed."))
+        .flatMap(one -> one.removal().data().stream())
+        .map(Loss::warning)
         .forEach(warnings::add);
     // An ordinary plan has its own steps for the moves.
     for (ServerPlan.Replacement one : confirmed().replacements()) {
@@ -282,8 +281,8 @@ record ServerChanges(
                             plan().departures(),
                             request().named(),
                             this::refusal,
-                            creationObstacle()
-                                .filter(_ -> gate.isInDoubt() || plan().isShort())))));
+                            creationObstacle().filter(_ -> gate.isInDoubt() || plan().isShort()),
+                            request().whole().arguments()))));
   }
 
   /** Why a running node that is missing from the {@link #target} cannot be removed. */
@@ -294,7 +293,8 @@ record ServerChanges(
     return new HeldRemovals(
             gate,
             wanted.departures().stream().filter(one -> one.node().equals(node)).toList(),
-            steps)
+            steps,
+            request().whole().arguments())
         .last()
         .orElseGet(() -> ReplaceServers.changed(node + " has joined"));
   }
@@ -364,7 +364,13 @@ record ServerChanges(
         Stream.of(),
         Optional.of(
             "This replaces %s. Each old server is deleted after its pods run on other nodes."
-                .formatted(names)),
+                    .formatted(names)
+                + Loss.danger(
+                        replacements.stream()
+                            .flatMap(one -> one.departure().removal().data().stream())
+                            .toList())
+                    .map(" "::concat)
+                    .orElse("")),
         (obstacle().isPresent()
                 ? "These nodes are replaced: " + names + "."
                 : "The nodes are replaced.")

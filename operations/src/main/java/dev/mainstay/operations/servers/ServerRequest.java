@@ -2,6 +2,7 @@ package dev.mainstay.operations.servers;
 
 import dev.mainstay.cluster.changes.ApplyChanges.Request;
 import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.nodes.gate.Consent;
 import dev.mainstay.cluster.servers.ServerSteps;
 import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.engine.Phase;
@@ -29,6 +30,10 @@ public record ServerRequest(
     return Stream.concat(removable.stream(), replaced().stream()).collect(Collectors.toSet());
   }
 
+  Consent consent(Consent.Level level) {
+    return new Consent(level, named(), options.acceptedLosses(), !movesVolumes());
+  }
+
   boolean movesVolumes() {
     return options.volumes() != VolumeHandling.ABANDON;
   }
@@ -46,7 +51,8 @@ public record ServerRequest(
     return new ServerRequest(
         file,
         new PlanChanges.Wishes(replaced(), options.drainTimeout(), Set.of())
-            .handlingVolumes(options.volumes()),
+            .handlingVolumes(options.volumes())
+            .acceptingLosses(options.acceptedLosses()),
         removable.stream().filter(isLeft).collect(Collectors.toSet()),
         only);
   }

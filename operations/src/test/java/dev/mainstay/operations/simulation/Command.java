@@ -10,17 +10,33 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** One {@code mainstay apply}. At the level {@code REVIEWED}, a person approves each plan. */
-record Command(ClusterText file, Level level, Set<String> removed, Set<String> replaced) {
+record Command(
+    ClusterText file,
+    Level level,
+    Set<String> removed,
+    Set<String> replaced,
+    Set<String> accepted) {
   static Command of(ClusterText file, Level level) {
-    return new Command(file, level, Set.of(), Set.of());
+    return new Command(file, level, Set.of(), Set.of(), Set.of());
   }
 
   Command removing(String... nodes) {
-    return new Command(file, level, Set.of(nodes), replaced);
+    return new Command(file, level, Set.of(nodes), replaced, accepted);
   }
 
   Command replacing(String... nodes) {
-    return new Command(file, level, removed, Set.of(nodes));
+    return new Command(file, level, removed, Set.of(nodes), accepted);
+  }
+
+  Command accepting(String... losses) {
+    return new Command(file, level, removed, replaced, Set.of(losses));
+  }
+
+  /** Whether its options accept the loss of all data on {@code machine}. */
+  boolean acceptsLossOf(World.Machine machine) {
+    return machine.data.stream()
+        .map(data -> data.contains("disk") ? machine.node + ":disks" : data.replaceFirst(".* ", ""))
+        .allMatch(accepted::contains);
   }
 
   boolean names(String node) {
@@ -30,7 +46,7 @@ record Command(ClusterText file, Level level, Set<String> removed, Set<String> r
   ApplyRequest request() {
     // Simulated pods do not need time to start.
     return new ApplyRequest(
-        new PlanChanges.Wishes(names(replaced), Duration.ZERO, Set.of()),
+        new PlanChanges.Wishes(names(replaced), Duration.ZERO, Set.of()).acceptingLosses(accepted),
         names(removed),
         List.of());
   }

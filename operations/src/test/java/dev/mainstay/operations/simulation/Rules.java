@@ -131,7 +131,14 @@ final class Rules {
         command.level() == Level.YES && (machine.isMarked() || hasSuccessor),
         "consent: neither named nor a confirmed replacement",
         node);
-    require(machine.data.isEmpty(), "data: --yes has accepted its loss", node);
+    requireAcceptedLoss(machine);
+  }
+
+  private void requireAcceptedLoss(Machine machine) {
+    require(
+        command.level() == Level.REVIEWED || command.acceptsLossOf(machine),
+        "data: nobody has accepted its loss",
+        machine.node);
   }
 
   private int appliedCount(String group) {
@@ -154,6 +161,7 @@ final class Rules {
 
   void beforeReset(Machine machine) {
     beforeRemoval(machine.node);
+    requireAcceptedLoss(machine);
     require(isPaid(machine.node), "successor: its pods are not ready elsewhere", machine.node);
     owed.remove(machine.node);
     Set<String> elsewhere =
@@ -169,6 +177,7 @@ final class Rules {
 
   void beforeDeletion(Machine machine) {
     beforeRemoval(machine.node);
+    requireAcceptedLoss(machine);
     require(
         !world.nodes.containsKey(machine.node),
         "consent: deleted while it is a node",

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 final class Sequence {
   private static final int EDITS = 4;
   private static final Pattern ADVICE = Pattern.compile("--(remove|replace) (\\w+)");
+  private static final Pattern LOSS = Pattern.compile("--accept-loss ([\\w/:]+)");
 
   /** Consecutive seeds take turns, so that a few of them include each edit. */
   private enum Edit {
@@ -236,6 +237,9 @@ final class Sequence {
     return switch (ending.code()) {
       case "" -> ending.exit() == 0 || isAnyDown;
       case "removal-not-confirmed" -> command.level() != Level.REVIEWED;
+      case "loss-not-accepted" ->
+          command.level() != Level.REVIEWED
+              && !world.machines.values().stream().allMatch(command::acceptsLossOf);
       case "server-in-use" ->
           isAnyDown || world.machines.values().stream().anyMatch(one -> !one.data.isEmpty());
       case "evicted-pods-not-ready" ->
@@ -260,7 +264,10 @@ final class Sequence {
       return ending;
     }
     String[] nodes = options.stream().map(option -> option.group(2)).toArray(String[]::new);
-    Command command = Command.of(file, level);
+    Command command =
+        Command.of(file, level)
+            .accepting(
+                LOSS.matcher(advice).results().map(loss -> loss.group(1)).toArray(String[]::new));
     command =
         options.getFirst().group(1).equals("remove")
             ? command.removing(nodes)

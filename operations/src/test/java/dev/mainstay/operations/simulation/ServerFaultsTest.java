@@ -114,7 +114,9 @@ final class ServerFaultsTest {
     ends(Command.of(FILE.withWorkers("w", 1), YES).removing("w1"), 0, "");
     assertThat(ends(Command.of(FILE.withWorkers("w", 0), YES), 6, "removal-not-confirmed"))
         .contains("including the local volume app/db", "Move the data first");
-    ends(Command.of(FILE.withWorkers("w", 0), YES).removing("w2"), 0, "");
+    Command named = Command.of(FILE.withWorkers("w", 0), YES).removing("w2");
+    assertThat(ends(named, 6, "loss-not-accepted")).contains("--accept-loss app/db --yes");
+    ends(named.accepting("app/db"), 0, "");
     has("m1");
   }
 
@@ -250,8 +252,11 @@ final class ServerFaultsTest {
         .contains("scsi1", "apply --replace w1");
     has("m1", "w1", "w3");
     world.addVolume("db", "w1");
-    assertThat(ends(Command.of(LARGE, NONE).replacing("w1"), 0, ""))
-        .contains("deleting its server also deletes the local volume app/db, the added disk scsi1");
+    Command named = Command.of(LARGE, NONE).replacing("w1");
+    ends(named.accepting("w1:disks"), 6, "loss-not-accepted");
+    has("m1", "w1", "w3");
+    assertThat(ends(named.accepting("w1:disks", "app/db"), 0, ""))
+        .contains("this data is lost: the local volume app/db on w1", "the added disk scsi1 on w1");
     has("m1", "w3", "w4");
   }
 
@@ -362,5 +367,29 @@ final class ServerFaultsTest {
     ends(both, 0, "");
     has("m1", "w3", "w4");
     ends(both.replacing("w9"), 2, "node-not-in-file");
+  }
+
+  @Test
+  void theVolumeOfAServerThatIsOffNeedsMoreThanItsName() throws Exception {
+    world.addVolume("db", "w1");
+    world.machine("w1").isRunning = false;
+    Command replace = Command.of(FILE, YES).replacing("w1");
+
+    assertThat(ends(replace, 6, "loss-not-accepted")).contains("the local volume app/db on w1");
+    has("m1", "w1", "w2");
+
+    ends(replace.accepting("app/db"), 0, "");
+    has("m1", "w2", "w3");
+  }
+
+  @Test
+  void theJournalKeepsAnAcceptedLoss() throws Exception {
+    world.addVolume("db", "w1");
+    world.deploy("web", 1, machine -> machine.node.equals("w1"));
+    ends(Command.of(FILE, NONE).replacing("w1").accepting("app/db"), 1, "evicted-pods-not-ready");
+
+    Runs.Run run = new RunHistory(cluster.checkout().cluster(FILE)).unfinished().orElseThrow();
+    assertThat(run.facts()).containsEntry("acceptedLosses", "app/db");
+    assertThat(run.facts().get(PlanRunner.RESUME)).contains("--accept-loss app/db");
   }
 }

@@ -149,7 +149,7 @@ record SimulatedApi(World world) {
   Output read(String input) {
     return new FakeApi()
         .list("/apis/(apps|policy|apiextensions.k8s.io)/v1/\\w+")
-        .list("/api/v1/namespaces/app/persistentvolumeclaims")
+        .list("/api/v1/(namespaces/app/)?persistentvolumeclaims")
         .list("/api/v1/namespaces/kube-system/configmaps")
         .list("/api/v1/namespaces/kube-system/pods", "{\"spec\": {\"nodeName\": \"any\"}}")
         .answer(

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.autopilot.replacement;
 import dev.mainstay.cluster.discovery.FindNodes;
 import dev.mainstay.cluster.failover.ControllerReports;
 import dev.mainstay.cluster.nodes.data.FindNodeData;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
@@ -112,7 +113,12 @@ public final class LiveEvidence implements Evidence {
                     "the local volume %s (%s)".formatted(ClaimName.join(group.claims()), why)));
       }
     }
-    data.addAll(new FindNodeData(remote, masters()).on(name, annotated));
+    new FindNodeData(remote, masters())
+        .on(name, annotated).stream()
+            .filter(Loss::needsConsent)
+            .map(Loss::what)
+            .distinct()
+            .forEach(data::add);
     return data;
   }
 

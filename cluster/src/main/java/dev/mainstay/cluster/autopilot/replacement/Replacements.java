@@ -6,6 +6,7 @@ import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
 import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.failover.ControllerReports;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.gate.Removal;
 import dev.mainstay.cluster.nodes.gate.RemovalGate;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -274,8 +275,9 @@ public final class Replacements {
     }
     List<String> data = seen.localData(node);
     // The action checks the inventory of the servers when it starts.
+    List<Loss> losses = data.stream().map(what -> Loss.ofNode(node.name(), "data", what)).toList();
     return RemovalGate.ofAutopilot(false)
-            .allows(new Removal(node.name(), Removal.Cause.DEAD, false, data))
+            .allows(new Removal(node.name(), Removal.Cause.DEAD, false, losses))
         ? Optional.empty()
         : Optional.of(blocked(node, "it has local data: " + String.join(", ", data)));
   }

@@ -5,6 +5,7 @@ import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.volumes.ClaimName;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -41,21 +43,19 @@ public final class FindNodeData {
 
   private final ApiLists api;
   private final Map<ApiRequest, List<JsonNode>> lists = new HashMap<>();
+  private @Nullable TerminatingClaims terminating;
 
   public FindNodeData(RemoteScripts remote, List<NodeSpec> masters) {
     api = new ApiLists(SUBJECT, remote, masters);
   }
 
-  /**
-   * A short phrase for each such data, such as {@code the local volume shop/data}; empty if there
-   * is none.
-   */
-  public List<String> on(KubernetesName node) {
+  /** What is lost if {@code node} leaves; empty if it has no data. */
+  public List<Loss> on(KubernetesName node) {
     return on(node, Set.of());
   }
 
   /** The same without the claims that are {@code saved} before the node leaves. */
-  public List<String> on(KubernetesName node, Set<ClaimName> saved) {
+  public List<Loss> on(KubernetesName node, Set<ClaimName> saved) {
     NodeIdentifiers target = new NodeIdentifiers(node.value(), list("", ApiKind.NODE));
     NodeVolumes volumes =
         new NodeVolumes(
@@ -65,19 +65,24 @@ public final class FindNodeData {
                     !saved.contains(ClaimName.of(new LocalVolume(volume)))
                         || Fields.text(volume, "/status/phase").equals("Released"))
                 .toList());
-    List<String> found = new ArrayList<>(volumes.pinned());
+    List<Loss> found = new ArrayList<>(volumes.pinned());
     for (Transfer transfer : transfers()) {
       boolean isKept =
           List.of(Transfer.Stage.KEPT, Transfer.Stage.INCOMPLETE).contains(transfer.stage())
               && transfer.source().equals(node.value());
       if (isKept || (transfer.needs(node.value()) && !isFinishedBy(saved, transfer, node))) {
-        found.add(transfer.describe());
+        transfer
+            .claims()
+            .forEach(claim ->
+                found.add(Loss.ofClaim(target.shortName(), claim.toString(), transfer.describe())));
       }
     }
     for (String namespace : volumes.namespacesOfUnpinned()) {
       found.addAll(volumes.unpinned(namespace, list(namespace, ApiKind.CLAIM, ApiKind.POD)));
     }
     found.addAll(NodeStorage.ofWorkloads(target, list("", DEPLOYMENT, STATEFUL_SET)));
+    found.addAll(NodeStorage.ofPods(target, podsOn(node)));
+    found.addAll(terminating().on(node));
     // The schemas of all CRDs would be large.
     for (JsonNode definition : list(ApiRequest.listMetadata(DEFINITIONS))) {
       String resource = definition.at("/metadata/name").asString("");
@@ -97,9 +102,22 @@ public final class FindNodeData {
 
   private static boolean isFinishedBy(
       Set<ClaimName> saved, Transfer transfer, KubernetesName node) {
-    return transfer.kind() == Transfer.Kind.MOVE
+    return (transfer.kind() == Transfer.Kind.MOVE || transfer.kind().followsLoss())
         && transfer.source().equals(node.value())
         && saved.containsAll(transfer.claims());
+  }
+
+  private List<JsonNode> podsOn(KubernetesName node) {
+    return list(
+        ApiRequest.get(ApiKind.POD.path(""))
+            .with("fieldSelector", "spec.nodeName=" + node.value()));
+  }
+
+  private TerminatingClaims terminating() {
+    if (terminating == null) {
+      terminating = TerminatingClaims.query(api);
+    }
+    return terminating;
   }
 
   private List<Transfer> transfers() {
@@ -110,10 +128,7 @@ public final class FindNodeData {
   public Set<String> tiedPods(KubernetesName node) {
     NodeIdentifiers target = new NodeIdentifiers(node.value(), list("", ApiKind.NODE));
     NodeVolumes volumes = new NodeVolumes(target, list("", ApiKind.PERSISTENT_VOLUME));
-    return list(
-            ApiRequest.get(ApiKind.POD.path(""))
-                .with("fieldSelector", "spec.nodeName=" + node.value()))
-        .stream()
+    return podsOn(node).stream()
         .filter(pod -> volumes.pins(pod) || NodeStorage.pins(target, pod))
         .map(pod ->
             pod.at("/metadata/namespace").asString("")

@@ -3,6 +3,9 @@ package dev.mainstay.cluster.nodes.data;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.controller.volumes.LocalVolume;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +33,18 @@ public final class LocalVolumes {
               byNode.computeIfAbsent(node.asString(""), _ -> new ArrayList<>()).add(name(volume)));
     }
     return byNode;
+  }
+
+  /** The name of each volume that Kubernetes erases after its claim is deleted, by that claim. */
+  public static Map<ClaimName, String> erasedWithClaims(ApiLists api) {
+    Map<ClaimName, String> volumes = new HashMap<>();
+    for (JsonNode volume : api.items(ApiRequest.get(ApiKind.PERSISTENT_VOLUME.path("")))) {
+      if (volume.path("spec").has("claimRef")
+          && !Fields.text(volume, "/spec/persistentVolumeReclaimPolicy").equals("Retain")) {
+        volumes.put(ClaimName.of(new LocalVolume(volume)), Fields.text(volume, "/metadata/name"));
+      }
+    }
+    return volumes;
   }
 
   private static String name(JsonNode volume) {

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.nodes.data;
 
 import dev.mainstay.model.NodeMarks;
+import dev.mainstay.model.NodeName;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -77,5 +78,10 @@ record NodeIdentifiers(String name, List<JsonNode> nodes) {
 
   private static boolean hasLabel(JsonNode node, String key, JsonNode value) {
     return node.at("/metadata/labels").path(key).equals(value);
+  }
+
+  /** Its name in the cluster file. */
+  NodeName shortName() {
+    return new NodeName(name.split("[.]", 2)[0]);
   }
 }

@@ -1,5 +1,9 @@
 package dev.mainstay.cluster.nodes.data;
 
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.volumes.Pods;
+import dev.mainstay.model.BuiltInAddon;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +46,8 @@ final class NodeStorage {
 
   private static final Pattern SYSTEM_PATH =
       Pattern.compile(
-          "/|/(dev|etc|lib|proc|run|sys|tmp|usr|var/log|var/run|var/lib/kubelet)(/.*)?");
+          "/|/(boot|dev|etc|lib|opt/cni|proc|run|sys|tmp|usr|var/log|var/run|var/tmp"
+              + "|var/lib/(cni|containerd|kubelet|longhorn/[^/]+))(/.*)?");
 
   private NodeStorage() {}
 
@@ -51,8 +56,8 @@ final class NodeStorage {
     return resource.equals(LINSTOR) || RESOURCES.matcher(resource).matches();
   }
 
-  /** One phrase if any of the {@code objects} of {@code resource} is on the node. */
-  static List<String> ofResource(NodeIdentifiers node, String resource, List<JsonNode> objects) {
+  /** One loss if any of the {@code objects} of {@code resource} is on the node. */
+  static List<Loss> ofResource(NodeIdentifiers node, String resource, List<JsonNode> objects) {
     boolean isOnNode =
         objects.stream()
             .filter(object -> (object.at("/spec/resource_flags").asLong(0) & DISKLESS) == 0)
@@ -60,24 +65,46 @@ final class NodeStorage {
             .flatMap(JsonNode::propertyStream)
             .anyMatch(field ->
                 NODE_FIELD.matcher(field.getKey()).matches() && node.isName(field.getValue()));
-    return isOnNode ? List.of(NAMES.getOrDefault(resource, "objects of " + resource)) : List.of();
+    return isOnNode
+        ? List.of(
+            Loss.ofNode(
+                node.shortName(), resource, NAMES.getOrDefault(resource, "objects of " + resource)))
+        : List.of();
   }
 
   /** The Deployments and StatefulSets that are pinned to the node and keep data on it. */
-  static List<String> ofWorkloads(NodeIdentifiers node, List<JsonNode> workloads) {
+  static List<Loss> ofWorkloads(NodeIdentifiers node, List<JsonNode> workloads) {
     return workloads.stream()
         .flatMap(workload -> {
           JsonNode pod = workload.at("/spec/template/spec");
-          return describe(workload.path("metadata"), pod).stream()
+          return describe(node, workload.path("metadata"), pod)
               .filter(_ -> node.isName(pod.path("nodeName")) || selects(node, pod));
         })
         .toList();
   }
 
-  /** Whether {@code pod} belongs to such a workload. */
+  /**
+   * What the {@code pods} of the node write to its directories. The agents that run on every node
+   * keep only state that belongs to that node.
+   */
+  static List<Loss> ofPods(NodeIdentifiers node, List<JsonNode> pods) {
+    return pods.stream()
+        .filter(pod -> node.isName(pod.at("/spec/nodeName")) && !isAgent(pod))
+        .flatMap(pod -> describe(node, pod.path("metadata"), pod.path("spec")))
+        .toList();
+  }
+
+  /** The Node owns a static pod. The provisioner's helpers create and delete volumes. */
+  private static boolean isAgent(JsonNode pod) {
+    return pod.at("/metadata/ownerReferences").findValuesAsString("kind").stream()
+            .anyMatch(List.of("DaemonSet", "Node")::contains)
+        || Pods.name(pod).startsWith(BuiltInAddon.LOCAL_STORAGE.namespace() + "/helper-pod-");
+  }
+
+  /** Whether {@code pod} belongs to a pinned workload that keeps data on the node. */
   static boolean pins(NodeIdentifiers node, JsonNode pod) {
     return selects(node, pod.path("spec"))
-        && describe(pod.path("metadata"), pod.path("spec")).isPresent();
+        && describe(node, pod.path("metadata"), pod.path("spec")).findAny().isPresent();
   }
 
   private static boolean selects(NodeIdentifiers node, JsonNode pod) {
@@ -88,23 +115,32 @@ final class NodeStorage {
             pod.at("/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution"));
   }
 
-  private static Optional<String> describe(JsonNode metadata, JsonNode pod) {
+  private static Stream<Loss> describe(NodeIdentifiers node, JsonNode metadata, JsonNode pod) {
     String app = metadata.at("/labels/app").asString("");
     if (app.startsWith("rook-")) {
-      return Optional.ofNullable(ROOK.get(app));
+      return Stream.ofNullable(ROOK.get(app)).map(what -> Loss.ofNode(node.shortName(), app, what));
     }
     return pod.path("volumes")
         .valueStream()
         .filter(volume -> volume.has("hostPath") && isWritten(pod, volume.path("name")))
-        .map(volume -> volume.at("/hostPath/path").asString(""))
+        .filter(volume -> !Fields.text(volume, "/hostPath/type").matches("Socket|.*Device"))
+        .map(volume -> Fields.text(volume, "/hostPath/path"))
         .filter(path -> !SYSTEM_PATH.matcher(path).matches())
-        .findFirst()
         .map(path ->
-            "the directory %s of %s/%s"
-                .formatted(
-                    path,
-                    metadata.path("namespace").asString(""),
-                    metadata.path("name").asString("")));
+            Loss.ofNode(
+                node.shortName(),
+                path,
+                "the directory %s of %s/%s"
+                    .formatted(path, Fields.text(metadata, "/namespace"), workload(metadata))));
+  }
+
+  /** A name that stays the same if a pod is recreated. */
+  private static String workload(JsonNode metadata) {
+    String hash = "-" + Fields.text(metadata, "/labels/pod-template-hash");
+    return Optional.of(Fields.text(metadata, "/ownerReferences/0/name"))
+        .filter(owner -> !owner.isEmpty() && metadata.has("generateName"))
+        .map(owner -> owner.replaceFirst(Pattern.quote(hash) + "$", ""))
+        .orElse(Fields.text(metadata, "/name"));
   }
 
   private static boolean isWritten(JsonNode pod, JsonNode volume) {

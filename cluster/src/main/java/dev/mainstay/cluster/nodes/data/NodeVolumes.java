@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.nodes.data;
 
+import dev.mainstay.cluster.nodes.gate.Loss;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,10 +23,10 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
   /** A pod that was created this soon after its claim is the claim's first pod. */
   private static final Duration FIRST_POD = Duration.ofSeconds(30);
 
-  List<String> pinned() {
+  List<Loss> pinned() {
     return volumes.stream()
         .filter(volume -> node.isSelectedBy(volume.at(AFFINITY)))
-        .map(volume -> "the local volume " + claimOrName(volume))
+        .map(volume -> loss(volume, "the local volume " + claimOrName(volume)))
         .toList();
   }
 
@@ -43,10 +44,10 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
   }
 
   /** The unpinned volumes of {@code namespace}, whose claims and pods are {@code objects}. */
-  List<String> unpinned(String namespace, List<JsonNode> objects) {
+  List<Loss> unpinned(String namespace, List<JsonNode> objects) {
     return unpinned()
         .filter(volume -> namespace(volume).equals(namespace))
-        .flatMap(volume -> describe(volume, objects).stream())
+        .flatMap(volume -> describe(volume, objects).map(what -> loss(volume, what)).stream())
         .toList();
   }
 
@@ -84,8 +85,7 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
     String phrase =
         "the %s volume %s"
             .formatted(
-                volume.path("spec").has("local") ? "local" : "hostPath",
-                volume.at("/metadata/name").asString(""));
+                volume.path("spec").has("local") ? "local" : "hostPath", claimOrName(volume));
     if (firstNodes.stream().anyMatch(node::isName)
         || pods.stream().anyMatch(pod -> node.isName(pod.at("/spec/nodeName")))) {
       return Optional.of(phrase);
@@ -95,7 +95,7 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
             || !firstNodes.isEmpty()
             || repels(pods)
             || pods.stream().anyMatch(pod -> isOlderThanFailure(pod, claim.get()));
-    return isElsewhere ? Optional.empty() : Optional.of("possibly " + phrase);
+    return isElsewhere ? Optional.empty() : Optional.of(Loss.POSSIBLY + phrase);
   }
 
   /** The claim of a generic ephemeral volume is named after its pod. */
@@ -145,6 +145,10 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
 
   private static String namespace(JsonNode volume) {
     return volume.at("/spec/claimRef/namespace").asString("");
+  }
+
+  private Loss loss(JsonNode volume, String what) {
+    return Loss.ofClaim(node.shortName(), claimOrName(volume), what);
   }
 
   private static String claimOrName(JsonNode volume) {

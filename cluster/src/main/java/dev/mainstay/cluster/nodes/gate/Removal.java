@@ -10,11 +10,11 @@ import java.util.TreeMap;
  * A node that is to leave the cluster, or a server that is to be deleted.
  *
  * @param isServing whether it is a running node, so that it can wait for its successors
- * @param data a phrase for each volume or added disk that is lost with it
+ * @param data what is lost with it
  * @param moves the size in bytes of each volume that moves to another node first, by its claim
  */
 public record Removal(
-    NodeName node, Cause cause, boolean isServing, List<String> data, Map<String, Long> moves) {
+    NodeName node, Cause cause, boolean isServing, List<Loss> data, Map<String, Long> moves) {
   /** Why it is to leave. */
   public enum Cause {
     /** The cluster file no longer lists the node. Its machine is not deleted. */
@@ -38,11 +38,12 @@ public record Removal(
     moves = Collections.unmodifiableMap(new TreeMap<>(moves));
   }
 
-  public Removal(NodeName node, Cause cause, boolean isServing, List<String> data) {
+  public Removal(NodeName node, Cause cause, boolean isServing, List<Loss> data) {
     this(node, cause, isServing, data, Map.of());
   }
 
-  public Removal with(List<String> otherData) {
-    return new Removal(node, cause, isServing, otherData, moves);
+  /** Whether any of its data needs consent. */
+  public boolean hasData() {
+    return data.stream().anyMatch(Loss::needsConsent);
   }
 }

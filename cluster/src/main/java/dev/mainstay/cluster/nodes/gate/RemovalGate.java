@@ -1,9 +1,11 @@
 package dev.mainstay.cluster.nodes.gate;
 
+import java.util.List;
 import java.util.Set;
 
 /**
- * The decision that precedes every removal of a node and every deletion of a server. Pure.
+ * The decision that precedes every removal of a node and every deletion of a server. The {@link
+ * LossGate} decides about its data. Pure.
  *
  * <p>Three rules can be checked only while a removal runs, so its steps do that. The drain fails
  * unless the evicted pods are ready elsewhere. The release and the deletion of the server fail if
@@ -36,7 +38,7 @@ public record RemovalGate(Consent consent, boolean isInDoubt, boolean lacksSucce
     if (isInDoubt && removal.cause() != Removal.Cause.UNLISTED) {
       return Verdict.IN_DOUBT;
     }
-    Verdict verdict = consent.named().contains(removal.node()) ? Verdict.ALLOWED : unnamed(removal);
+    Verdict verdict = consent.named().contains(removal.node()) ? named(removal) : unnamed(removal);
     return verdict == Verdict.ALLOWED && lacksSuccessors && removal.isServing()
         ? Verdict.AWAITS_SUCCESSORS
         : verdict;
@@ -46,19 +48,30 @@ public record RemovalGate(Consent consent, boolean isInDoubt, boolean lacksSucce
     return decide(removal) == Verdict.ALLOWED;
   }
 
+  /** The data of {@code removal} whose loss keeps it from leaving. */
+  public List<Loss> refusedData(Removal removal) {
+    // Whoever changes an image or enables autopilot does not mean to delete a volume.
+    boolean isSideEffect =
+        !consent.named().contains(removal.node())
+            && (removal.cause() == Removal.Cause.REPLACED || removal.cause() == Removal.Cause.DEAD);
+    return new LossGate(isSideEffect ? consent.withoutReview() : consent).refused(removal.data());
+  }
+
+  private Verdict named(Removal removal) {
+    return refusedData(removal).isEmpty() ? Verdict.ALLOWED : Verdict.HAS_DATA;
+  }
+
   private Verdict unnamed(Removal removal) {
-    boolean isReviewed = consent.level() == Consent.Level.REVIEWED;
     return switch (removal.cause()) {
       case LOST -> Verdict.ALLOWED;
-      case UNLISTED, SURPLUS, STRAY -> isReviewed ? Verdict.ALLOWED : Verdict.NEEDS_NAME;
-      case BEGUN -> isReviewed ? Verdict.ALLOWED : routine(removal);
-      // Whoever changes an image or enables autopilot does not mean to delete a volume.
-      case REPLACED, DEAD -> routine(removal);
+      case UNLISTED, SURPLUS, STRAY ->
+          consent.level() == Consent.Level.REVIEWED ? Verdict.ALLOWED : Verdict.NEEDS_NAME;
+      case BEGUN, REPLACED, DEAD -> routine(removal);
     };
   }
 
   private Verdict routine(Removal removal) {
-    if (!removal.data().isEmpty()) {
+    if (!refusedData(removal).isEmpty()) {
       return Verdict.HAS_DATA;
     }
     return consent.level() == Consent.Level.NONE ? Verdict.NEEDS_YES : Verdict.ALLOWED;

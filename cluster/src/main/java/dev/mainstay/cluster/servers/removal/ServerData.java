@@ -2,6 +2,8 @@ package dev.mainstay.cluster.servers.removal;
 
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.nodes.data.FindNodeData;
+import dev.mainstay.cluster.nodes.gate.AnnouncedLosses;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.providers.Provider;
 import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -11,6 +13,7 @@ import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.ClusterVolumes;
 import dev.mainstay.cluster.volumes.Disk;
+import dev.mainstay.cluster.volumes.LossPolicy;
 import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.BuiltInAddon;
@@ -20,11 +23,13 @@ import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeSpec;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -35,29 +40,54 @@ import java.util.stream.Collectors;
 public record ServerData(
     Provider provider, ClusterSpec spec, RemoteScripts remote, List<NodeSpec> masters) {
   /**
-   * A phrase for each such data, by the ID of the server.
+   * The losses by the ID of the server.
    *
+   * @param saved the claims that leave a server before it is deleted
    * @throws Failure.Failed if no master responds
    */
-  public Map<String, List<String>> on(List<Server> servers) throws InterruptedException {
-    return on(servers, Map.of());
-  }
-
-  /** The same without the volumes in {@link #moves}. */
-  public Map<String, List<String>> on(List<Server> servers, Map<String, Map<String, Long>> moves)
+  public Map<String, List<Loss>> on(List<Server> servers, Function<Server, Set<ClaimName>> saved)
       throws InterruptedException {
     FindNodeData nodes = new FindNodeData(remote, masters);
-    Iterator<List<String>> disks = FanOut.map(servers, this::addedDisks).iterator();
-    Map<String, List<String>> data = new HashMap<>();
+    Iterator<List<Loss>> disks = FanOut.map(servers, this::addedDisks).iterator();
+    Map<String, List<Loss>> data = new HashMap<>();
     for (Server server : servers) {
-      List<String> phrases = new ArrayList<>();
+      List<Loss> losses = new ArrayList<>();
       if (!masters.isEmpty() && !Labels.isUnfinished(server)) {
-        phrases.addAll(nodes.on(nodeOf(server), saved(server, moves)));
+        losses.addAll(nodes.on(nodeOf(server), saved.apply(server)));
       }
-      phrases.addAll(disks.next());
-      data.put(server.id(), phrases);
+      losses.addAll(disks.next());
+      data.put(server.id(), losses);
     }
     return data;
+  }
+
+  /**
+   * The claims that an apply takes off each server: those that move, and those that follow their
+   * own policy because their node is dead.
+   *
+   * @param moves the result of {@link #moves}
+   * @param dead the servers of the nodes that are down
+   */
+  public Function<Server, Set<ClaimName>> saved(
+      Map<String, Map<String, Long>> moves, List<Server> dead) {
+    if (masters.isEmpty() || !spec.has(BuiltInAddon.LOCAL_STORAGE)) {
+      return _ -> Set.of();
+    }
+    ClusterVolumes volumes = ClusterVolumes.query(new ApiLists("the volumes", remote, masters));
+    return server -> {
+      String node = nodeOf(server).value();
+      Set<ClaimName> claims = new HashSet<>(moved(server, moves));
+      volumes.on(node).stream()
+          .filter(volume -> dead.contains(server) && volume.policy().kind() != LossPolicy.Kind.WAIT)
+          .forEach(volume -> claims.add(volume.claim()));
+      volumes.transfers().stream()
+          .filter(transfer ->
+              transfer.kind().followsLoss()
+                  && transfer.needs(node)
+                  && transfer.source().equals(node))
+          .forEach(transfer -> claims.addAll(transfer.claims()));
+      return claims;
+    };
   }
 
   /** The size of each volume that can move away, by the ID of the server and the claim. */
@@ -91,7 +121,7 @@ public record ServerData(
     }
   }
 
-  private static Set<ClaimName> saved(Server server, Map<String, Map<String, Long>> moves) {
+  private static Set<ClaimName> moved(Server server, Map<String, Map<String, Long>> moves) {
     return moves.getOrDefault(server.id(), Map.of()).keySet().stream()
         .map(ClaimName::parse)
         .collect(Collectors.toSet());
@@ -102,12 +132,14 @@ public record ServerData(
   }
 
   /** A server on a dead host cannot be inspected, but its node must still be replaceable. */
-  private List<String> addedDisks(Server server) throws InterruptedException {
+  private List<Loss> addedDisks(Server server) throws InterruptedException {
+    List<String> disks;
     try {
-      return provider.addedDisks(server);
+      disks = provider.addedDisks(server);
     } catch (Failure _) {
-      return List.of("possibly added disks, which the provider could not list");
+      disks = List.of(Loss.POSSIBLY + "added disks, which the provider could not list");
     }
+    return disks.stream().map(disk -> Loss.ofNode(Labels.node(server), "disks", disk)).toList();
   }
 
   /** Refuses if the server now has data that its plan did not name, or a move still needs it. */
@@ -119,28 +151,23 @@ public record ServerData(
   public void refuseUnannounced(Departure departure, boolean isBeforeMoves)
       throws InterruptedException {
     Server server = departure.server().orElseThrow();
-    Map<String, Map<String, Long>> moves = isBeforeMoves ? moves(List.of(server)) : Map.of();
+    Set<ClaimName> saved = isBeforeMoves ? moved(server, moves(List.of(server))) : Set.of();
     if (!masters.isEmpty() && !Labels.isUnfinished(server)) {
       Optional<Transfer> open =
-          new FindNodeData(remote, masters)
-              .unfinishedTransfer(nodeOf(server), saved(server, moves));
+          new FindNodeData(remote, masters).unfinishedTransfer(nodeOf(server), saved);
       if (open.isPresent()) {
         throw open.get().refusal(spec);
       }
     }
-    List<String> added =
-        new ArrayList<>(on(List.of(server), moves).getOrDefault(server.id(), List.of()));
-    // Less evidence is left after a drain, so the same volume can become a possible one.
-    departure
-        .removal()
-        .data()
-        .forEach(known -> added.removeAll(List.of(known, "possibly " + known)));
+    List<Loss> added =
+        new AnnouncedLosses(departure.removal().data())
+            .missing(on(List.of(server), _ -> saved).getOrDefault(server.id(), List.of()));
     if (!added.isEmpty()) {
       throw new Failure.Refused(
           ServerError.SERVER_IN_USE,
           departure.node().value(),
           "the server was kept, because it has data that the plan did not name: "
-              + String.join(", ", added),
+              + Loss.join(added),
           "Run the same command again to see the current plan.");
     }
   }

@@ -1,22 +1,28 @@
 package dev.mainstay.cluster.servers.removal;
 
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.remove.PlanRemovals;
 import dev.mainstay.cluster.observe.NodeRemoval;
+import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Milestone;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.servers.Departure;
 import dev.mainstay.cluster.servers.ServerReason;
 import dev.mainstay.cluster.servers.ServerSteps;
 import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Setting;
+import dev.mainstay.ssh.Hosts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,13 +40,15 @@ public final class ServerRemovalFeature implements Feature {
    * @param named the nodes that the command names
    * @param refusal the failure if the plan would remove another running node of a group
    * @param missingServers why a group stays below its count. No running listed node leaves then
+   * @param command the whole apply with its options
    */
   public record Permit(
       ServerSteps steps,
       List<Departure> departures,
       Set<NodeName> named,
       Function<NodeName, Failure> refusal,
-      Optional<Failure> missingServers) {}
+      Optional<Failure> missingServers,
+      String command) {}
 
   /** No file can set it. */
   public static final Setting<Optional<Permit>> PERMIT =
@@ -67,6 +75,29 @@ public final class ServerRemovalFeature implements Feature {
             .phase(ServerSteps.CREATE, "")
             .phase(ServerSteps.REPLACE, "")
             .phase(ServerSteps.DELETE, "delete the servers that are no longer needed"));
+  }
+
+  /** A node loses its pods long before its server is deleted, so any of its steps counts. */
+  @Override
+  public List<Loss> losses(Hosts hosts, ClusterState cluster, Plan<Action> plan)
+      throws InterruptedException {
+    List<Loss> losses = new ArrayList<>();
+    for (Permit permit : cluster.spec().get(PERMIT).stream().toList()) {
+      for (Departure one : permit.departures()) {
+        // An earlier plan of the same run may have deleted the server.
+        if (!one.removal().data().isEmpty()
+            && plan.steps().stream().anyMatch(step -> step.node().equals(one.node().value()))
+            && permit
+                .steps()
+                .servers()
+                .provider()
+                .get(one.server().orElseThrow().id())
+                .isPresent()) {
+          losses.addAll(one.removal().data());
+        }
+      }
+    }
+    return losses;
   }
 
   private static PlanTask task(Section section, BiConsumer<Planning, Permit> addSteps) {

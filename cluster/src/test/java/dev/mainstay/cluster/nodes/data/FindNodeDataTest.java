@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.ssh.Output;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,13 +114,13 @@ final class FindNodeDataTest {
             .formatted(day, node));
   }
 
-  private List<String> find() {
+  private List<Loss> find() {
     return new FindNodeData(new RemoteScripts(hosts), Fixture.spec(2, 0).masters())
         .on(new KubernetesName("w1"));
   }
 
   private String found() {
-    return String.join("; ", find());
+    return Loss.join(find());
   }
 
   @ParameterizedTest
@@ -153,11 +156,11 @@ final class FindNodeDataTest {
       textBlock =
           """
           # the Node | first node | its pod's node and day | result
-          worker  | '' | w1 | 05 | the hostPath volume pv1
-          deleted | w1 | w2 | 11 | the hostPath volume pv1
-          worker  | '' | w2 | 11 | possibly the hostPath volume pv1
-          worker  | '' | '' | '' | possibly the hostPath volume pv1
-          deleted | '' | w2 | 05 | possibly the hostPath volume pv1
+          worker  | '' | w1 | 05 | the hostPath volume shop/data
+          deleted | w1 | w2 | 11 | the hostPath volume shop/data
+          worker  | '' | w2 | 11 | possibly the hostPath volume shop/data
+          worker  | '' | '' | '' | possibly the hostPath volume shop/data
+          deleted | '' | w2 | 05 | possibly the hostPath volume shop/data
           worker  | '' | w2 | 05 | ''
           deleted | '' | w2 | 01 | ''
           worker  | w2 | w2 | 11 | ''
@@ -229,6 +232,59 @@ final class FindNodeDataTest {
             .formatted(app, node, path, readOnly));
 
     assertThat(found()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ReplicaSet | w1 | /srv/db       | ''     | false | w1:/srv/db
+          Job        | w1 | /srv/db       | ''     | false | w1:/srv/db
+          ReplicaSet | w2 | /srv/db       | ''     | false | ''
+          ReplicaSet | w1 | /srv/db       | ''     | true  | ''
+          ReplicaSet | w1 | /var/log/pods | ''     | false | ''
+          ReplicaSet | w1 | /srv/db.sock  | Socket | false | ''
+          DaemonSet  | w1 | /srv/db       | ''     | false | ''
+          Node       | w1 | /var/lib/etcd | ''     | false | ''
+          """)
+  void aWritableHostPathIsDataUnlessItsPodRunsOnEveryNode(
+      String owner, String node, String path, String type, boolean readOnly, String expected) {
+    add(
+        "pods",
+        """
+        metadata:
+          {namespace: shop, name: db-5f-x, generateName: db-5f-, labels: {pod-template-hash: 5f},
+           ownerReferences: [{kind: %s, name: db-5f}]}
+        spec:
+          nodeName: %s
+          volumes: [{name: v, hostPath: {path: %s, type: '%s'}}]
+          containers: [{volumeMounts: [{name: v, readOnly: %s}]}]
+        """
+            .formatted(owner, node, path, type, readOnly));
+
+    assertThat(find().stream().map(Loss::name).findFirst().orElse("")).isEqualTo(expected);
+    assertThat(found()).isEqualTo(expected.isEmpty() ? "" : "the directory /srv/db of shop/db");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Delete, w1, true", "Retain, w1, false", "Delete, w2, false"})
+  void aDeletedClaimEndsWithItsPodEvenIfItsVolumeMoves(String policy, String node, boolean isLost) {
+    add(
+        "persistentvolumes",
+        "{metadata: {name: pv1}, spec: {csi: {}, persistentVolumeReclaimPolicy: %s, claimRef: {namespace: shop, name: data}}}"
+            .formatted(policy));
+    add("persistentvolumeclaims", "metadata: {namespace: shop, name: data, deletionTimestamp: x}");
+    add(
+        "pods",
+        "{metadata: {namespace: shop, name: db}, spec: {nodeName: %s, volumes: [{persistentVolumeClaim: {claimName: data}}]}}"
+            .formatted(node));
+
+    assertThat(
+            new FindNodeData(new RemoteScripts(hosts), Fixture.spec(2, 0).masters())
+                .on(new KubernetesName("w1"), Set.of(ClaimName.parse("shop/data"))))
+        .map(Loss::name)
+        .isEqualTo(isLost ? List.of("shop/data") : List.of());
   }
 
   @Test

@@ -14,7 +14,11 @@ final class RemovalGateTest {
   private static final NodeName NODE = new NodeName("w1");
 
   private static Removal removal(Removal.Cause cause, boolean hasData) {
-    return new Removal(NODE, cause, true, hasData ? List.of("a volume") : List.of());
+    return new Removal(
+        NODE,
+        cause,
+        true,
+        hasData ? List.of(Loss.ofClaim(NODE, "shop/data", "a volume")) : List.of());
   }
 
   @ParameterizedTest
@@ -45,8 +49,8 @@ final class RemovalGateTest {
 
   @ParameterizedTest
   @EnumSource(names = "UNLISTED", mode = EnumSource.Mode.EXCLUDE)
-  void aNameAcceptsALossButOverridesNeitherDoubtNorAMissingSuccessor(Removal.Cause cause) {
-    Consent named = new Consent(Consent.Level.NONE, Set.of(NODE));
+  void anAcceptedLossOverridesNeitherDoubtNorAMissingSuccessor(Removal.Cause cause) {
+    Consent named = new Consent(Consent.Level.NONE, Set.of(NODE), Set.of("shop/data"), false);
     assertThat(
             Stream.of(
                     new RemovalGate(named, false, false),
@@ -54,5 +58,15 @@ final class RemovalGateTest {
                     new RemovalGate(named, false, true))
                 .map(gate -> gate.decide(removal(cause, true)).name()))
         .containsExactly("ALLOWED", "IN_DOUBT", "AWAITS_SUCCESSORS");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "REVIEWED", mode = EnumSource.Mode.EXCLUDE)
+  void theNameOfANodeAcceptsNoLoss(Consent.Level level) {
+    RemovalGate gate = new RemovalGate(new Consent(level, Set.of(NODE)), false, false);
+
+    assertThat(gate.decide(removal(Removal.Cause.REPLACED, true)))
+        .isEqualTo(RemovalGate.Verdict.HAS_DATA);
+    assertThat(gate.allows(removal(Removal.Cause.REPLACED, false))).isTrue();
   }
 }

@@ -1,0 +1,30 @@
+package dev.mainstay.cli.options;
+
+import dev.mainstay.cluster.nodes.gate.Loss;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.Option;
+
+/** Mutable (filled by picocli): the option of all commands that can lose data. */
+public final class LossOptions {
+  @Option(
+      names = "--accept-loss",
+      paramLabel = "NAMESPACE/CLAIM",
+      description =
+          "Accept the loss of the data of this claim, although nobody reviews the plan. For other"
+              + " data, use the name that the plan shows. Can be repeated.")
+  List<String> names = List.of();
+
+  /** Throws {@link Failure.Usage} if a value is not such a name. */
+  public Set<String> accepted() {
+    for (String name : names) {
+      if (!Loss.isName(name)) {
+        throw Usage.error(
+            "--accept-loss: \"" + name + "\" is not the name of a claim or of other data",
+            "Write NAMESPACE/CLAIM, or the name that the plan shows. Repeat the option for each"
+                + " name.");
+      }
+    }
+    return Set.copyOf(names);
+  }
+}

@@ -1,0 +1,98 @@
+package dev.mainstay.cluster.nodes.data;
+
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiLists;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.nodes.gate.LossError;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.Pods;
+import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.model.KubernetesName;
+import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Problem;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The claims that were deleted, and that exist only while a pod uses them. Kubernetes erases their
+ * volumes once those pods are gone, for example after a drain.
+ */
+public record TerminatingClaims(List<Held> held) {
+  /** A claim, and one pod that keeps it. {@code node} is the name of that pod's Node. */
+  public record Held(ClaimName claim, String volume, String pod, String node) {}
+
+  /**
+   * Needs one request unless there is such a claim.
+   *
+   * @throws Failure.Failed if a query fails on all masters
+   */
+  public static TerminatingClaims query(ApiLists api) {
+    List<ClaimName> deleted =
+        api.items(ApiRequest.listMetadata(ApiKind.CLAIM.path(""))).stream()
+            .filter(Pods::isTerminating)
+            .map(claim ->
+                new ClaimName(
+                    Fields.text(claim, "/metadata/namespace"),
+                    Fields.text(claim, "/metadata/name")))
+            .toList();
+    if (deleted.isEmpty()) {
+      return new TerminatingClaims(List.of());
+    }
+    Map<ClaimName, String> volumes = LocalVolumes.erasedWithClaims(api);
+    // The claim's own policy has accepted a discard.
+    Transfer.parse(api.items(Transfer.LIST)).stream()
+        .filter(transfer -> transfer.kind() == Transfer.Kind.DISCARD && !transfer.hasFinished())
+        .forEach(transfer -> transfer.claims().forEach(volumes::remove));
+    List<ApiRequest> pods =
+        deleted.stream()
+            .map(claim -> ApiRequest.get(ApiKind.POD.path(claim.namespace())))
+            .distinct()
+            .toList();
+    List<Held> held = new ArrayList<>();
+    for (JsonNode pod : api.itemsOfEach(pods).stream().flatMap(List::stream).toList()) {
+      for (ClaimName claim : ClaimName.usedBy(pod)) {
+        String volume = volumes.get(claim);
+        if (volume != null && deleted.contains(claim) && !Pods.node(pod).isEmpty()) {
+          held.add(new Held(claim, volume, Pods.name(pod), Pods.node(pod)));
+        }
+      }
+    }
+    return new TerminatingClaims(held);
+  }
+
+  /** What is lost if the pods of {@code node} are evicted or deleted. */
+  public List<Loss> on(KubernetesName node) {
+    NodeName name = new NodeIdentifiers(node.value(), List.of()).shortName();
+    return held.stream()
+        .filter(one -> one.node().equals(node.value()))
+        .map(one -> one.claim().toString())
+        .distinct()
+        .map(claim ->
+            Loss.ofClaim(name, claim, "the deleted claim " + claim + ", which ends with its pod"))
+        .toList();
+  }
+
+  /** One warning for each claim. */
+  public List<Problem> warnings() {
+    return held.stream()
+        .collect(Collectors.toMap(Held::claim, one -> one, (first, _) -> first, LinkedHashMap::new))
+        .values()
+        .stream()
+        .map(one ->
+            Problem.warning(
+                LossError.CLAIM_TERMINATING,
+                one.claim().toString(),
+                "the claim was deleted, and loses its volume as soon as the pod "
+                    + one.pod()
+                    + " is deleted or evicted",
+                "To keep the data, run `kubectl patch pv %s -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}'`. To finish the deletion, delete the pod."
+                    .formatted(one.volume())))
+        .toList();
+  }
+}
