@@ -45,7 +45,7 @@ record BackUpVolume(
               .orElseThrow(
                   () -> new IllegalStateException("the bucket does not list the new backup"));
       last = snapshot.backup();
-      restic.delete(snapshot.displaced(all, keep));
+      restic.delete(new Retention(keep, 7, 4).judge(snapshot, all, "").obsolete());
       return new BackupState(volume.path(), last, saved.problem());
     } catch (RuntimeException failed) {
       return new BackupState(
@@ -106,6 +106,10 @@ record BackUpVolume(
     return List.of(
         Snapshot.SERIES + "=" + series,
         Snapshot.CLAIM_UID + "=" + volume.claimUid(),
+        Snapshot.DIRECTORY + "=" + volume.path(),
+        Snapshot.RECLAIM_POLICY
+            + "="
+            + volume.object().at("/spec/persistentVolumeReclaimPolicy").asString(""),
         Snapshot.NODE + "=" + volume.node(),
         Snapshot.CAPACITY + "=" + volume.capacity(),
         Snapshot.STORAGE_CLASS + "=" + volume.storageClass(),

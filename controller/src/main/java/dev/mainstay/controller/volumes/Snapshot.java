@@ -20,7 +20,16 @@ import tools.jackson.databind.JsonNode;
  */
 public record Snapshot(
     String id, String original, Instant time, long bytes, String path, Map<String, String> tags) {
-  static final String KIND = "kind";
+  public static final String KIND = "kind";
+
+  /** restic adds this tag, without a value, when it removes unreadable parts from a snapshot. */
+  public static final String DAMAGED = "repaired";
+
+  /**
+   * Identifies the cluster that made it. A cluster that is created from an etcd backup has another
+   * value. Version 0.3.0 did not record it.
+   */
+  public static final String CLUSTER = "cluster";
 
   /**
    * Identifies the data. It stays the same through moves and restores, but not if a volume starts
@@ -29,10 +38,15 @@ public record Snapshot(
   public static final String SERIES = "series";
 
   public static final String CLAIM_UID = "uid";
+
+  /** The directory of the volume. {@link #path} may be that of a local copy. */
+  public static final String DIRECTORY = "directory";
+
   public static final String NODE = "node";
   public static final String CAPACITY = "capacity";
   public static final String STORAGE_CLASS = "class";
   public static final String ACCESS_MODES = "modes";
+  public static final String RECLAIM_POLICY = "reclaim";
 
   /** Reads the output of {@code restic snapshots --json}, and sorts it from old to new. */
   public static List<Snapshot> parse(String json) {
@@ -48,10 +62,11 @@ public record Snapshot(
                 one.path("tags")
                     .valueStream()
                     .map(tag -> tag.asString("").split("=", 2))
-                    .filter(parts -> parts.length == 2)
                     .collect(
                         Collectors.toMap(
-                            parts -> parts[0], parts -> parts[1], (first, _) -> first))))
+                            parts -> parts[0],
+                            parts -> parts.length == 2 ? parts[1] : "",
+                            (first, _) -> first))))
         .sorted(Comparator.comparing(Snapshot::time))
         .toList();
   }
@@ -61,36 +76,22 @@ public record Snapshot(
     return tags.getOrDefault(key, "");
   }
 
-  /** Empty if the snapshot is incomplete. */
+  /** Empty if the snapshot is incomplete or damaged. */
   public Optional<Backup> backup() {
-    return Stream.of(Backup.Kind.values())
-        .filter(kind -> kind.word().equals(tag(KIND)))
-        .findFirst()
+    return kind()
+        .filter(_ -> !tags.containsKey(DAMAGED))
         .map(kind -> new Backup(id, time.getEpochSecond(), bytes, kind));
   }
 
-  /**
-   * The snapshots that this new backup makes obsolete. It displaces only backups of the same claim
-   * and the same data, so a volume that has started empty never displaces a good backup. The newest
-   * backup that is not live always stays.
-   */
-  List<Snapshot> displaced(List<Snapshot> all, int keep) {
-    List<Snapshot> others =
-        all.reversed().stream()
-            .filter(one -> !one.id.equals(id) && one.tag(CLAIM_UID).equals(tag(CLAIM_UID)))
-            .toList();
-    List<Snapshot> earlier =
-        others.stream()
-            .filter(one -> one.backup().isPresent() && one.tag(SERIES).equals(tag(SERIES)))
-            .toList();
-    Snapshot reliable =
-        Stream.concat(Stream.of(this), earlier.stream())
-            .filter(one -> !one.tag(KIND).equals(Backup.Kind.LIVE.word()))
-            .findFirst()
-            .orElse(this);
-    return Stream.concat(
-            others.stream().filter(one -> one.backup().isEmpty()),
-            earlier.stream().skip(keep - 1L).filter(one -> !one.equals(reliable)))
-        .toList();
+  /** The reclaim policy that its PersistentVolume had. Version 0.3.0 did not record it. */
+  public Optional<String> reclaimPolicy() {
+    return Optional.of(tag(RECLAIM_POLICY)).filter(List.of("Retain", "Delete")::contains);
+  }
+
+  /** Empty if the snapshot was never completed. A damaged one keeps its kind. */
+  Optional<Backup.Kind> kind() {
+    return Stream.of(Backup.Kind.values())
+        .filter(kind -> kind.word().equals(tag(KIND)))
+        .findFirst();
   }
 }

@@ -3,7 +3,6 @@ package dev.mainstay.controller.volumes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class SnapshotTest {
@@ -25,27 +24,6 @@ final class SnapshotTest {
   }
 
   @Test
-  void aBackupDisplacesOnlyOlderBackupsOfTheSameDataAndFailedAttempts() {
-    List<Snapshot> all =
-        List.of(
-            snapshot(1, "kind=live uid=a series=before-rebuild"),
-            snapshot(2, "kind=live uid=other-cluster series=s"),
-            snapshot(3, "kind=live uid=a series=s"),
-            snapshot(4, "kind=live uid=a series=s"),
-            snapshot(5, "uid=a series=s"),
-            snapshot(6, "kind=live uid=a series=s"));
-
-    assertThat(all.getLast().displaced(all, 2)).containsExactlyInAnyOrder(all.get(2), all.get(4));
-  }
-
-  @Test
-  void aBackupKeepsItselfIfTheClockHasGoneBack() {
-    List<Snapshot> all = List.of(snapshot(1, "kind=live"), snapshot(2, "kind=live"));
-
-    assertThat(all.getFirst().displaced(all, 1)).containsExactly(all.getLast());
-  }
-
-  @Test
   void theReportOfANodeIsAStoredFormatAndMayBeDamaged() {
     String text =
         "{\"volumes\":{\"a/b\":{\"path\":\"/data/a\",\"last\":{\"id\":\"%s\",\"time\":5,\"bytes\":7,\"kind\":\"LIVE\"},\"error\":\"\"}}}";
@@ -57,14 +35,13 @@ final class SnapshotTest {
   }
 
   @Test
-  void liveBackupsDoNotDisplaceTheLastReliableOne() {
-    List<Snapshot> all =
-        List.of(
-            snapshot(1, "kind=dump"),
-            snapshot(2, "kind=consistent"),
-            snapshot(3, "kind=live"),
-            snapshot(4, "kind=live"));
+  void aSnapshotThatResticHasRepairedIsNoBackup() {
+    assertThat(snapshot(1, "kind=consistent repaired").backup()).isEmpty();
+  }
 
-    assertThat(all.getLast().displaced(all, 1)).containsExactlyInAnyOrder(all.get(0), all.get(2));
+  @Test
+  void aBackupRecordsTheReclaimPolicy() {
+    assertThat(snapshot(1, "reclaim=Retain").reclaimPolicy()).contains("Retain");
+    assertThat(snapshot(1, "kind=live").reclaimPolicy()).isEmpty();
   }
 }

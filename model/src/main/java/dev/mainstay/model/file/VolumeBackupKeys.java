@@ -29,10 +29,24 @@ public final class VolumeBackupKeys {
               .byDefault(GoDuration.text(VolumeBackupSpec.DEFAULT_EVERY))
               .example(example("\n    every: 6h", ""))
               .storedAs(backup -> backup.every().map(GoDuration::text).orElse("never")),
-          key("keep", Type.integer(1, 1000), "The number of backups that each volume keeps.")
+          key("keep", Type.integer(1, 1000), "How many of its latest backups each volume keeps.")
               .byDefault(VolumeBackupSpec.DEFAULT_KEEP)
               .example(example("\n    keep: 28", ""))
               .storedAs(VolumeBackupSpec::keep),
+          key(
+                  "keepDaily",
+                  Type.integer(0, 1000),
+                  "For how many days each volume also keeps the last backup of the day.")
+              .byDefault(VolumeBackupSpec.DEFAULT_KEEP_DAILY)
+              .example(example("\n    keepDaily: 14", ""))
+              .storedAs(VolumeBackupSpec::keepDaily),
+          key(
+                  "keepWeekly",
+                  Type.integer(0, 1000),
+                  "For how many weeks each volume also keeps the last backup of the week.")
+              .byDefault(VolumeBackupSpec.DEFAULT_KEEP_WEEKLY)
+              .example(example("\n    keepWeekly: 12", ""))
+              .storedAs(VolumeBackupSpec::keepWeekly),
           key(
                   "password",
                   DeliveryKeys.SECRET,
@@ -114,6 +128,8 @@ public final class VolumeBackupKeys {
     Section backup = volumes.section("backup");
     Optional<Duration> every = every(backup);
     int keep = backup.number("keep").orElse(VolumeBackupSpec.DEFAULT_KEEP);
+    int daily = backup.number("keepDaily").orElse(VolumeBackupSpec.DEFAULT_KEEP_DAILY);
+    int weekly = backup.number("keepWeekly").orElse(VolumeBackupSpec.DEFAULT_KEEP_WEEKLY);
     Optional<SecretSource> password =
         fields
             .required(mapping.get(), backup, "password", "{env: VOLUMES_PASSWORD}")
@@ -121,8 +137,9 @@ public final class VolumeBackupKeys {
     return fields
         .required(mapping.get(), backup, "s3", EtcdKeys.S3_EXAMPLE)
         .flatMap(_ -> fields.bucket(backup))
-        .flatMap(
-            bucket -> password.map(secret -> new VolumeBackupSpec(every, keep, bucket, secret)));
+        .flatMap(bucket ->
+            password.map(
+                secret -> new VolumeBackupSpec(every, keep, daily, weekly, bucket, secret)));
   }
 
   private static Duration keepDeleted(Section volumes) {

@@ -82,7 +82,7 @@ public record VolumeBackups(VolumeContext context) {
             .last()
             .ifPresent(backup -> result.backups().add(BackupInfo.of(volume.claim(), backup)));
       } else {
-        result.problems().add(failure(context, volume, state.error()));
+        result.problems().add(new BackupHealth(context).failure(volume, state));
       }
     }
     // Such a claim may have no volume at the moment.
@@ -112,18 +112,6 @@ public record VolumeBackups(VolumeContext context) {
           claim -> states.put(claim, new BackupState("", Optional.empty(), failed.what())));
     }
     return states;
-  }
-
-  /** The error of a backup that has failed. */
-  public static Problem failure(VolumeContext context, Volume volume, String why) {
-    return Problem.error(
-        VolumeError.VOLUME_BACKUP_FAILED,
-        volume.claim().toString(),
-        "its last backup failed: " + why,
-        Message.of(
-            "Fix the cause, then run %s. For the details of a scheduled backup, run %s.",
-            mainstay("volumes backup " + volume.claim()),
-            mainstay("logs " + context.shortName(volume.node()) + " mainstay")));
   }
 
   /** The backups of {@code claims}, or of all claims in the bucket if there are none. */
@@ -169,8 +157,13 @@ public record VolumeBackups(VolumeContext context) {
     }
   }
 
-  /** The complete backups of {@code claim}, oldest first. Any running node can list them. */
+  /** The complete backups of {@code claim}, oldest first. */
   public List<Snapshot> of(ClaimName claim) throws InterruptedException {
+    return history(claim).backups();
+  }
+
+  /** The backups of {@code claim}. Any running node can list them. */
+  public BackupHistory history(ClaimName claim) throws InterruptedException {
     String subject = "the backups of " + claim;
     Failure last = Queries.failed(subject, "no host is available");
     // A master is less likely to be compromised, and to be the node that was lost.
@@ -199,7 +192,7 @@ public record VolumeBackups(VolumeContext context) {
     throw last;
   }
 
-  private static List<Snapshot> parse(String subject, Output output, NodeSpec node) {
+  private BackupHistory parse(String subject, Output output, NodeSpec node) {
     if (RemoteScripts.reports(output, ScriptError.VOLUME_BACKUPS_NOT_INSTALLED)) {
       throw RemoteScripts.failure(node, "listing backups", output);
     }
@@ -208,9 +201,8 @@ public record VolumeBackups(VolumeContext context) {
           subject, node.name() + ": " + ResticErrors.describe(output.exit(), output.stderr()));
     }
     try {
-      return Snapshot.parse(output.stdout()).stream()
-          .filter(snapshot -> snapshot.backup().isPresent())
-          .toList();
+      String[] parts = output.stdout().split("\n", 2);
+      return new BackupHistory(Snapshot.parse(parts[parts.length - 1]), parts[0], context.now());
     } catch (IllegalArgumentException | DateTimeParseException unreadable) {
       throw Queries.failed(subject, "the output of restic is unreadable");
     }

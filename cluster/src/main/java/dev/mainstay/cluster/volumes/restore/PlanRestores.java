@@ -10,6 +10,7 @@ import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.cluster.volumes.VolumePlan;
+import dev.mainstay.cluster.volumes.backup.BackupHistory;
 import dev.mainstay.cluster.volumes.backup.VolumeBackups;
 import dev.mainstay.cluster.volumes.placement.ChooseTarget;
 import dev.mainstay.cluster.volumes.transfer.ClaimPods;
@@ -70,8 +71,8 @@ public final class PlanRestores {
       if (hasKeptCopy(to)) {
         continue;
       }
-      List<Snapshot> all = backups.of(from);
-      if (request.claims().isEmpty() && isLeftOut(from, all)) {
+      BackupHistory all = backups.history(from);
+      if (request.claims().isEmpty() && isLeftOut(from, all.backups())) {
         continue;
       }
       Snapshot snapshot = ChooseSnapshot.of(from, all, request.backup());
@@ -167,7 +168,7 @@ public final class PlanRestores {
     String id =
         request.backup().isEmpty()
             ? ""
-            : ChooseSnapshot.of(from, backups.of(from), request.backup()).id();
+            : ChooseSnapshot.of(from, backups.history(from), request.backup()).id();
     boolean isSame =
         open.kind() == Transfer.Kind.RESTORE
             && List.of("", open.target()).contains(target)

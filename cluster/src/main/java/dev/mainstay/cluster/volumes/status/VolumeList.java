@@ -5,6 +5,7 @@ import dev.mainstay.cluster.volumes.ClusterVolumes;
 import dev.mainstay.cluster.volumes.Disk;
 import dev.mainstay.cluster.volumes.Volume;
 import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.backup.BackupHealth;
 import dev.mainstay.cluster.volumes.backup.BackupInfo;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.Failure;
@@ -32,7 +33,7 @@ public record VolumeList(List<Entry> volumes, List<Problem> problems) {
    * @param capacity what the claim has requested, which nothing enforces
    * @param bytes the disk usage; empty if it was not measured
    * @param policy {@code wait}, {@code discard} or {@code restore}
-   * @param backups {@code off}, {@code ok}, {@code old} or {@code failing}
+   * @param backups {@code off}, {@code none}, {@code ok}, {@code old} or {@code failing}
    * @param isOverdue whether its backup is old, even if it is also failing
    * @param transfer the kind of an unfinished transfer, such as {@code move}; empty if there is
    *     none
@@ -56,6 +57,7 @@ public record VolumeList(List<Entry> volumes, List<Problem> problems) {
       throws InterruptedException {
     ClusterVolumes all = context.volumes();
     VolumeHealth health = new VolumeHealth(context);
+    BackupHealth backups = new BackupHealth(context);
     Map<ClaimName, Long> sizes = new HashMap<>();
     if (measures) {
       FanOut.map(
@@ -79,14 +81,8 @@ public record VolumeList(List<Entry> volumes, List<Problem> problems) {
               volume.map(one -> one.local().capacity()).orElse(""),
               Optional.ofNullable(sizes.get(claim)),
               volume.map(one -> one.policy().word()).orElse("wait"),
-              volume
-                  .filter(health::isBackedUp)
-                  .map(one ->
-                      !one.backups().error().isEmpty()
-                          ? "failing"
-                          : health.isOverdue(one) ? "old" : "ok")
-                  .orElse("off"),
-              volume.filter(health::isOverdue).isPresent(),
+              volume.map(backups::word).orElse("off"),
+              volume.filter(backups::isOverdue).isPresent(),
               volume.flatMap(Volume::lastBackup).map(backup -> BackupInfo.of(claim, backup)),
               all.unfinished(claim).map(one -> one.kind().word()).orElse(""),
               all.copies(claim).stream()
