@@ -61,8 +61,8 @@
     </section>
     <section class="card">
       <h2>Delete the servers</h2>
-      <p class="muted">If the cluster has a provider, this deletes everything that Mainstay created there. You may want a <a href="${frame.base()}/backups">last backup</a> first.</p>
-      @template.parts.start(frame = frame, kind = RunKind.DESTROY, button = "Plan the deletion")
+      <p class="muted">If the cluster has a provider, this deletes everything that Mainstay created there. It first takes the configured backups, and its plan names the data that they do not save.</p>
+      @template.parts.start(frame = frame, kind = RunKind.DESTROY, button = "Plan the deletion", body = @`<label class="check"><input type="checkbox" name="volumes" value="abandon">Take no last backup</label>`)
     </section>
   </div>
 `)

@@ -25,6 +25,7 @@ import dev.mainstay.cluster.etcd.restore.RestoreEtcd;
 import dev.mainstay.cluster.etcd.restore.UndoEtcd;
 import dev.mainstay.cluster.nodes.remove.ResetCluster;
 import dev.mainstay.cluster.pipeline.Feature;
+import dev.mainstay.cluster.pipeline.StatusProbe;
 import dev.mainstay.cluster.plan.ClusterReason;
 import dev.mainstay.cluster.rotation.RotateCas;
 import dev.mainstay.cluster.status.ShowStatus;
@@ -35,6 +36,7 @@ import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Reason;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterFile;
+import dev.mainstay.model.ErrorCode;
 import dev.mainstay.operations.run.LockedPlan;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PlanRunner;
@@ -369,5 +371,51 @@ final class ArchitectureTest {
     assertThat(CLASSES.get(Reason.class).getAllSubclasses())
         .isNotEmpty()
         .allMatch(reason -> reason.isAssignableTo(ClusterReason.class));
+  }
+
+  /** {@code PendingRepairsTest} covers the tasks that the status runs itself. */
+  @Test
+  void theStatusCanReportEveryCodeThatATaskNames() {
+    Stream<JavaAccess<?>> checks =
+        CLASSES.stream()
+            .flatMap(type -> type.getAccessesFromSelf().stream())
+            .filter(access ->
+                access.getOriginOwner().isAssignableTo(Feature.class)
+                    ? access.getOrigin().getName().matches("assess|probe|statusProbe")
+                    : access.getOriginOwner().isAssignableTo(StatusProbe.class)
+                        || access.getOriginOwner().isEquivalentTo(ShowStatus.class));
+    Set<String> visited = new HashSet<>();
+    Deque<JavaAccess<?>> open = checks.collect(Collectors.toCollection(ArrayDeque::new));
+    while (!open.isEmpty()) {
+      JavaAccess<?> access = open.pop();
+      // A task only names its codes.
+      if (!access.getName().matches("tasks?")
+          && visited.add(access.getTarget().getFullName())
+          && access.getTargetOwner().getName().startsWith("dev.mainstay.cluster.")
+          && access.getTarget().resolveMember().orElse(null) instanceof JavaCodeUnit target) {
+        open.addAll(target.getAccessesFromSelf());
+      }
+    }
+    assertThat(
+            Features.tasks().stream()
+                .flatMap(task -> task.statusCodes().stream())
+                .map(code -> code.getClass().getName() + "." + code.name())
+                .filter(code -> !visited.contains(code))
+                .distinct())
+        .isEmpty();
+  }
+
+  /** Otherwise, a failing backup would stop autopilot's maintenance. */
+  @Test
+  void everyCodeOfTheVolumesSaysThatItConcernsThem() {
+    assertThat(
+            CLASSES.get(ErrorCode.class).getAllSubclasses().stream()
+                .filter(type ->
+                    type.isEnum()
+                        && type.getPackageName().startsWith("dev.mainstay.cluster.volumes"))
+                .flatMap(type -> Stream.of(type.reflect().getEnumConstants()))
+                .map(ErrorCode.class::cast))
+        .isNotEmpty()
+        .allMatch(ErrorCode::concernsVolumes);
   }
 }

@@ -18,6 +18,7 @@ import dev.mainstay.cluster.network.pods.PodNetworkFeature;
 import dev.mainstay.cluster.network.policies.PoliciesFeature;
 import dev.mainstay.cluster.network.virtualip.VirtualIpFeature;
 import dev.mainstay.cluster.nodes.cloud.CloudFeature;
+import dev.mainstay.cluster.nodes.data.NodeDataFeature;
 import dev.mainstay.cluster.nodes.labels.LabelsFeature;
 import dev.mainstay.cluster.nodes.lifecycle.NodesFeature;
 import dev.mainstay.cluster.nodes.repair.NodeRepairFeature;
@@ -50,6 +51,7 @@ public final class Features {
       List.of(
           new VolumesFeature(),
           new NodesFeature(),
+          new NodeDataFeature(),
           new PreparationFeature(),
           new VirtualIpFeature(),
           new StoredFeature(),

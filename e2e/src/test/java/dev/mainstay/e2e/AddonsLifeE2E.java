@@ -119,10 +119,10 @@ final class AddonsLifeE2E {
   @Test
   @Order(5)
   void warnsOfTheVolumesOnANodeThatIsRemovedOrReplaced() throws IOException {
-    String warning = "the data of these volumes exists only on this machine: default/data-web-";
+    String warning = "this data is lost: the local volume default/data-web-";
     String file = Files.readString(FILE);
     edit("(?m)^  w2: .*\n", "");
-    Result remove = CLUSTER.mainstay("plan");
+    Result remove = CLUSTER.mainstay("plan", "--abandon-volumes");
     Files.writeString(FILE, file);
     assertThat(remove.out() + remove.err()).contains(warning, "spec.replicas: 2 -> 1");
 

@@ -298,7 +298,8 @@ final class ProviderE2E {
   void destroySavesABackupAndLeavesOnlyTheListedHost() {
     assertThat(CLUSTER.mainstay("destroy").exit()).isNotZero();
     assertThat(servers()).hasSize(3);
-    assertThat(CLUSTER.succeeds("destroy", "--yes", "--backup").err())
+    assertThat(CLUSTER.mainstay("destroy", "--yes", "--backup").err()).contains("the CA keys");
+    assertThat(CLUSTER.succeeds("destroy", "--yes", "--backup", "--accept-loss", "ca-keys").err())
         .contains("Saved ", "the listed host metal");
     assertThat(CLUSTER.playground.hosts()).extracting(PlaygroundHost::name).containsExactly(LISTED);
   }

@@ -185,8 +185,21 @@ final class RemovalE2E {
     assertThat(fails(6, "apply", "--yes", "--remove", "w3"))
         .contains("the local volume default/data", "--remove w3 --remove w4");
     assertThat(servers()).containsExactlyInAnyOrder("m1", "w3", "w4");
-    assertThat(CLUSTER.succeeds("apply", "--yes", "--remove", "w3", "--remove", "w4").err())
-        .contains("deleting its server also deletes the local volume default/data");
+    assertThat(fails(6, "apply", "--yes", "--remove", "w3", "--remove", "w4"))
+        .contains("--accept-loss default/data");
+    assertThat(
+            CLUSTER
+                .succeeds(
+                    "apply",
+                    "--yes",
+                    "--remove",
+                    "w3",
+                    "--remove",
+                    "w4",
+                    "--accept-loss",
+                    "default/data")
+                .err())
+        .contains("this data is lost: the local volume default/data on w4");
     assertThat(servers()).containsExactly("m1");
   }
 

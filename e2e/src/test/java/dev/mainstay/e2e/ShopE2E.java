@@ -318,7 +318,7 @@ final class ShopE2E {
     Set<String> beforeBackup = customer.acknowledgedOrders();
     cluster.succeeds("volumes", "backup", claim);
     cluster.on(shop.nodes("m").getFirst(), "/etc/mainstay/etcd-backup.sh");
-    cluster.succeeds("destroy", "--yes");
+    cluster.succeeds("destroy", "--yes", "--no-backup", "--abandon-volumes");
     Instant destroyed = Instant.now();
     customer.close();
     assertThat(shop.account.contents()).isEmpty();
@@ -376,7 +376,7 @@ final class ShopE2E {
     shop.awaitProblems("dns-record-wrong " + Customer.DOMAIN);
     assertThat(cluster.mainstay("plan", "--replace", worker).toString())
         .contains("public-addresses-change", "remove " + shop.address(worker));
-    cluster.succeeds("destroy", "--yes");
+    cluster.succeeds("destroy", "--yes", "--no-backup", "--abandon-volumes");
     assertThat(shop.account.contents()).isEmpty();
     assertThat(cluster.playground.hosts()).hasSize(1);
   }

@@ -128,7 +128,7 @@ final class VolumeBackupsE2E {
         "volumes", bucket.volumes("never").replace(S3Server.OTHER_ACCESS_KEY, S3Server.ACCESS_KEY));
     assertThat(fails(3, "plan")).contains("volume-backup-settings-invalid");
     CLUSTER.set("volumes", bucket.volumes("never"));
-    CLUSTER.succeeds("apply", "--yes");
+    CLUSTER.succeeds("apply", "--yes", "--accept-loss", "volumes.backup");
   }
 
   /** restic 3219: the lock of a killed process blocked a repository for weeks. */
@@ -278,8 +278,8 @@ final class VolumeBackupsE2E {
             .path("file")
             .asString()
             .replaceFirst(".*/", "");
-    assertThat(CLUSTER.succeeds("destroy", "--yes", "--backup", "-v").toString())
-        .contains("the local volume " + DATABASE_CLAIM, "the local volume " + APP.claim());
+    assertThat(CLUSTER.succeeds("destroy", "--yes", "--abandon-volumes", "-v").toString())
+        .contains("stop the pods, and back up", DATABASE_CLAIM, APP.claim());
     assertThat(CLUSTER.playground.hosts()).isEmpty();
 
     CLUSTER.succeeds("apply", "--yes", "--only", "servers/create");

@@ -306,20 +306,20 @@ final class VolumeMovesE2E {
 
   @Test
   @Order(8)
-  void removingAListedNodeOffersToMoveItsVolumes() throws IOException {
+  void removingAListedNodeMovesItsVolumes() throws IOException {
     String source = APP.node();
     Path file = CLUSTER.playground.clusterFile();
     Files.writeString(file, Files.readString(file).replaceFirst("  " + source + ": .*\n", ""));
 
-    assertThat(CLUSTER.mainstay("plan").toString())
-        .contains("--move-volumes")
+    assertThat(CLUSTER.mainstay("plan", "--abandon-volumes").toString())
+        .contains("this data is lost: the local volume " + APP.claim())
         .doesNotContain("volumes/move");
-    assertThat(CLUSTER.mainstay("plan", "--move-volumes").toString())
+    assertThat(CLUSTER.mainstay("plan").toString())
         .contains("move " + APP.claim(), "has 3 MB", "pause")
-        .doesNotContain("local-volumes-on-node");
+        .doesNotContain("data-will-be-lost");
     assertThat(CLUSTER.mainstay("apply", "--yes", "--move-volumes").toString())
         .contains("apply --remove " + source + " --move-volumes --yes");
-    CLUSTER.succeeds("apply", "--yes", "--remove", source, "--move-volumes");
+    CLUSTER.succeeds("apply", "--yes", "--remove", source);
 
     isCompleteOn(other(source));
     CLUSTER.applyChangesNothing();

@@ -13,6 +13,14 @@ public interface ErrorCode {
   /** The name of the enum constant, such as {@code UNKNOWN_KEY}. */
   String name();
 
+  /**
+   * Whether it is about volumes or their backups. Such an error degrades the status, but it does
+   * not affect the nodes, so it stops neither an apply nor autopilot.
+   */
+  default boolean concernsVolumes() {
+    return name().startsWith("VOLUME_");
+  }
+
   /** The code as messages and JSON show it, such as {@code unknown-key}. */
   default String id() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

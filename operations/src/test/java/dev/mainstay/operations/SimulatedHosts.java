@@ -188,7 +188,8 @@ final class SimulatedHosts implements Hosts {
           case READ_API, WRITE_API ->
               new FakeApi()
                   .answer("(GET|PATCH) /api/v1/nodes/[^/]+", 200, "{}")
-                  .list(".*/(persistentvolumes|poddisruptionbudgets|pods)")
+                  .list(".*/(persistentvolumes|persistentvolumeclaims|poddisruptionbudgets|pods)")
+                  .list(".*/(nodes|configmaps|deployments|statefulsets|customresourcedefinitions)")
                   .list(
                       "/api/v1/namespaces/kube-system/pods", "{\"spec\": {\"nodeName\": \"any\"}}")
                   .respond(input(command))

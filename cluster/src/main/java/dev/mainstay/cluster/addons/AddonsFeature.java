@@ -1,11 +1,15 @@
 package dev.mainstay.cluster.addons;
 
 import dev.mainstay.bundle.addons.AddonSupply;
+import dev.mainstay.cluster.addons.helm.ChartAction;
 import dev.mainstay.cluster.addons.helm.ChartHealth;
 import dev.mainstay.cluster.addons.helm.FindChartChanges;
 import dev.mainstay.cluster.addons.helm.PlanCharts;
+import dev.mainstay.cluster.addons.releases.ChartError;
 import dev.mainstay.cluster.checks.cluster.NodeStartup;
 import dev.mainstay.cluster.ingress.PublicAddresses;
+import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Observation;
@@ -13,10 +17,13 @@ import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -65,6 +72,7 @@ public final class AddonsFeature implements Feature {
         new PlanTask(
                 Section.WORKLOADS,
                 plan -> plan.input().get(PlanCharts.class).addTo(plan.draft(), plan.draft().ids()))
+            .reportedAs(ChartError.ADDON_UNHEALTHY)
             .phase(PlanCharts.REMOVE, "remove add-ons")
             .phase(PlanCharts.INSTALL, "install and upgrade add-ons, one at a time"));
   }
@@ -73,7 +81,22 @@ public final class AddonsFeature implements Feature {
   public List<Problem> review(Hosts hosts, PlanInput input, Plan<Action> plan)
       throws InterruptedException {
     ClusterState cluster = input.cluster();
-    return new FindLocalVolumes(hosts).find(cluster.spec(), cluster.facts(), plan);
+    return new FindLocalVolumes(hosts).find(cluster.spec(), cluster.facts());
+  }
+
+  @Override
+  public List<Loss> losses(Hosts hosts, ClusterState cluster, Plan<Action> plan)
+      throws InterruptedException {
+    List<Loss> losses = new ArrayList<>();
+    for (Step<Action> step : plan.steps()) {
+      if (step.action() instanceof ChartAction action && cluster.facts().api().isPresent()) {
+        losses.addAll(
+            action.losses(
+                new RemoteScripts(hosts),
+                Observe.ready(cluster.spec(), cluster.facts().hosts()).getFirst()));
+      }
+    }
+    return losses;
   }
 
   @Override

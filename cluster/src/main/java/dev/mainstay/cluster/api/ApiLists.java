@@ -5,8 +5,10 @@ import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import tools.jackson.databind.JsonNode;
 
@@ -20,12 +22,24 @@ public final class ApiLists {
   private final String subject;
   private final RemoteScripts remote;
   private final List<NodeSpec> masters;
+  private final Optional<Duration> timeout;
 
   /** {@code subject} is what the caller checks, as a noun phrase. */
   public ApiLists(String subject, RemoteScripts remote, List<NodeSpec> masters) {
+    this(subject, remote, masters, Optional.empty());
+  }
+
+  private ApiLists(
+      String subject, RemoteScripts remote, List<NodeSpec> masters, Optional<Duration> timeout) {
     this.subject = subject;
     this.remote = remote;
     this.masters = List.copyOf(masters);
+    this.timeout = timeout;
+  }
+
+  /** The same with another timeout for each request. */
+  public ApiLists within(Duration other) {
+    return new ApiLists(subject, remote, masters, Optional.of(other));
   }
 
   /**
@@ -43,7 +57,8 @@ public final class ApiLists {
     Failure last = Queries.failed(subject, "no host is available");
     for (NodeSpec master : masters) {
       try {
-        return list(KubeClient.checking(subject, remote, List.of(master)), requests);
+        KubeClient api = KubeClient.checking(subject, remote, List.of(master));
+        return list(timeout.map(api::within).orElse(api), requests);
       } catch (Failure failed) {
         last =
             failed.code() == QueryError.OBSERVATION_FAILED

@@ -8,7 +8,10 @@ import dev.mainstay.cluster.autopilot.replacement.Evidence;
 import dev.mainstay.cluster.autopilot.replacement.LiveEvidence;
 import dev.mainstay.cluster.autopilot.replacement.ReplacementError;
 import dev.mainstay.cluster.autopilot.replacement.Replacements;
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.discovery.FindNodes;
+import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
@@ -43,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Keeps the logbook current, and replaced machines out of the cluster. */
@@ -101,6 +105,25 @@ public final class AutopilotFeature implements Feature {
 
   @Override
   public List<Problem> assess(ClusterState cluster) {
+    return Stream.concat(uselessSettings(cluster).stream(), lostLogbooks(cluster)).toList();
+  }
+
+  private static Stream<Problem> lostLogbooks(ClusterState cluster) {
+    List<HostFacts> masters =
+        cluster.facts().hostsOf(cluster.spec().masters()).filter(HostFacts::isProvisioned).toList();
+    Predicate<HostFacts> hasLogbook = host -> host.installed().hasFile(LogbookStore.PATH);
+    return masters.stream()
+        .filter(hasLogbook.negate())
+        .filter(_ -> masters.stream().anyMatch(hasLogbook))
+        .map(host ->
+            Problem.warning(
+                StatusError.CONFIGURATION_DRIFT,
+                host.node().value(),
+                LogbookStore.PATH + " is missing",
+                ClusterHealth.REPAIR));
+  }
+
+  private static List<Problem> uselessSettings(ClusterState cluster) {
     ClusterSpec spec = cluster.spec();
     if (spec.get(AutopilotKeys.AUTOPILOT).replace().isEmpty()
         || cluster.facts().hosts().isEmpty()) {
@@ -130,11 +153,13 @@ public final class AutopilotFeature implements Feature {
         new PlanTask(
                 Section.START,
                 plan -> plan.input().find(RetiredNodes.class).ifPresent(nodes -> nodes.plan(plan)))
+            .reportedAs(AutopilotError.REPLACED_NODE_KEPT)
             .phase(
                 RetiredNodes.PHASE,
                 "keep replaced machines out of the cluster",
                 Milestone.SETTINGS_STORED),
         new PlanTask(Section.WORKLOADS, AutopilotFeature::store)
+            .reportedAs(StatusError.CONFIGURATION_DRIFT)
             .when(Planning::knowsApi)
             .phase(PHASE, "record the configuration for autopilot"));
   }

@@ -18,6 +18,7 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.model.Problem;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Renews the certificates that are due, and prepares workers for automatic renewal. */
 public final class CertificatesFeature implements Feature {
@@ -39,12 +40,19 @@ public final class CertificatesFeature implements Feature {
                 Section.MASTER_RECONFIGURATION,
                 plan -> renew(plan, MASTERS_CONNECTED, MASTERS_RECONFIGURED))
             .when(plan -> !restoresApi(plan));
+    Stream.of(early, late)
+        .forEach(task ->
+            task.reportedAs(
+                CertificateError.CERTIFICATE_EXPIRING,
+                CertificateError.CERTIFICATE_EXPIRED,
+                CertificateError.CERTIFICATE_FILE_DAMAGED));
     PlanRenewal.TITLES.forEach((path, title) -> {
       early.phase(path, title, CERTIFICATES_RENEWED, API_RESTORED);
       late.phase(path, title, CERTIFICATES_RENEWED);
     });
     return List.of(
-        new PlanTask(Section.START, CertificatesFeature::refuseJoinWithContestedKeys),
+        new PlanTask(Section.START, CertificatesFeature::refuseJoinWithContestedKeys)
+            .repairsNothing(),
         early,
         late,
         new PlanTask(Section.WORKER_JOINS, CertificatesFeature::issueTokens)

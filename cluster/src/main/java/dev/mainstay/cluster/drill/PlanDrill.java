@@ -9,7 +9,6 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.Member;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.ShowStatus.Look;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -119,7 +118,7 @@ public final class PlanDrill {
         throw host.inDrill();
       }
     }
-    if (look.status().state() != ClusterStatus.State.HEALTHY) {
+    if (!look.status().isHealthyExceptForVolumes()) {
       throw new Failure.Refused(
           DrillError.DRILL_CLUSTER_UNHEALTHY,
           "a drill needs a healthy cluster, but this one has problems:\n"

@@ -34,8 +34,10 @@ public final class EncryptionFeature implements Feature {
   public List<PlanTask> tasks() {
     return List.of(
         new PlanTask(Section.MASTER_HOSTS, EncryptionFeature::distribute)
+            .reportedAs(SecretsError.ENCRYPTION_KEYS_DIFFER)
             .phase(PlanEncryption.KEYS, PlanEncryption.KEYS_TITLE, KEYS_DISTRIBUTED),
         new PlanTask(Section.WORKLOADS, EncryptionFeature::switchOver)
+            .reportedAs(SecretsError.ENCRYPTION_INCOMPLETE)
             .phase(PlanEncryption.SWITCH, PlanEncryption.SWITCH_TITLE));
   }
 

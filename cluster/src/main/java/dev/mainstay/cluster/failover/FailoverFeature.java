@@ -93,7 +93,9 @@ public final class FailoverFeature implements Feature {
 
   @Override
   public List<PlanTask> tasks() {
-    return List.of(PlanTask.throughApi(Section.CLUSTER_SETTINGS, FailoverFeature::clearVerdicts));
+    return List.of(
+        PlanTask.throughApi(Section.CLUSTER_SETTINGS, FailoverFeature::clearVerdicts)
+            .reportedAs(FailoverError.NODE_DECLARED_DEAD, FailoverError.NODE_RETURNED));
   }
 
   /** Without the service, only an apply removes the taints. A fenced node must have returned. */

@@ -88,11 +88,13 @@ public final class IngressFeature implements Feature {
   public List<PlanTask> tasks() {
     return List.of(
         new PlanTask(Section.START, IngressFeature::leave)
+            .repairsNothing()
             .phase(
                 LEAVE, "stop serving the ingress on the drained nodes", Milestone.SERVERS_RELEASED),
         new PlanTask(Section.WORKLOADS, IngressFeature::returnNodes)
             .phase(RETURN, "serve the ingress again"),
         new PlanTask(Section.WORKLOADS, AddTarget::plan)
+            .reportedAs(IngressError.INGRESS_TARGET_UNHEALTHY)
             .phase(AddTarget.PHASE, "add nodes to the load balancer"));
   }
 

@@ -96,6 +96,7 @@ public final class KeysFeature implements Feature {
   public List<PlanTask> tasks() {
     return List.of(
         new PlanTask(Section.SPARES, KeysFeature::plan)
+            .reportedAs(LoginError.SSH_KEYS_DIFFER)
             .when(Planning::knowsApi)
             .phase(PHASE, "update the SSH keys on the servers"));
   }

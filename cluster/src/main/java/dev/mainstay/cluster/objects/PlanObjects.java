@@ -28,6 +28,7 @@ public final class PlanObjects {
     return new PlanTask(
             Section.MASTER_RECONFIGURATION,
             plan -> groups.apply(plan.spec()).forEach(group -> plan(plan, group)))
+        .reportedAs(ObjectError.OBJECT_DAMAGED)
         .phase(PHASE, "restore the cluster's own API objects", Milestone.OBJECTS_RESTORED);
   }
 

@@ -1,11 +1,14 @@
 package dev.mainstay.cluster.observe;
 
 import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.provider.NodeGroups;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A machine to be removed from the cluster.
@@ -38,6 +41,18 @@ public record NodeRemoval(
 
   public NodeRemoval {
     memberIds = Set.copyOf(memberIds);
+  }
+
+  /** Whether its machine joins again, so that its disks stay in the cluster. */
+  public boolean keepsMachine() {
+    return cause == Cause.REBUILT || cause == Cause.ROLE_CHANGED;
+  }
+
+  /** Whether the node belongs to a group, or did so until the cluster file was edited. */
+  public boolean hasServer(ClusterSpec spec, ClusterFacts facts) {
+    return cause == Cause.REMOVED
+        && Stream.concat(Stream.of(spec), facts.recorded().stream())
+            .anyMatch(one -> NodeGroups.isInGroup(one, node.name()));
   }
 
   /** Whether its host answers and is a node. */

@@ -2,7 +2,9 @@ package dev.mainstay.cluster.pipeline;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -10,16 +12,40 @@ import java.util.Optional;
 /**
  * Everything that a plan is computed from.
  *
+ * @param artifacts empty for the status, which has only the shared facts
  * @param observed the facts of single features, by their classes
  */
 public record PlanInput(
     ClusterState cluster,
-    Bundle bundle,
+    Optional<Bundle> artifacts,
     String clusterId,
     NodeFiles files,
     Map<Class<?>, Object> observed) {
   public PlanInput {
     observed = Map.copyOf(observed);
+  }
+
+  public PlanInput(
+      ClusterState cluster,
+      Bundle bundle,
+      String clusterId,
+      NodeFiles files,
+      Map<Class<?>, Object> observed) {
+    this(cluster, Optional.of(bundle), clusterId, files, observed);
+  }
+
+  /** Only the shared facts. Asking it for anything else throws {@link Failure.Failed}. */
+  public static PlanInput ofStatus(ClusterState cluster, NodeFiles files) {
+    return new PlanInput(
+        cluster, Optional.empty(), cluster.facts().clusterId().orElse(""), files, Map.of());
+  }
+
+  public Bundle bundle() {
+    return artifacts.orElseThrow(() -> onlyInPlans("the bundle"));
+  }
+
+  private static Failure onlyInPlans(String what) {
+    return Queries.failed("all pending repairs", "only a plan has " + what);
   }
 
   public ClusterSpec spec() {
@@ -32,6 +58,9 @@ public record PlanInput(
 
   /** Empty if no feature has recorded such a fact. */
   public <T> Optional<T> find(Class<T> type) {
+    if (artifacts.isEmpty()) {
+      throw onlyInPlans(type.getSimpleName());
+    }
     return Optional.ofNullable(type.cast(observed.get(type)));
   }
 
@@ -44,7 +73,7 @@ public record PlanInput(
   public PlanInput with(Object fact) {
     Map<Class<?>, Object> all = new HashMap<>(observed);
     all.put(fact.getClass(), fact);
-    return new PlanInput(cluster, bundle, clusterId, files, all);
+    return new PlanInput(cluster, artifacts, clusterId, files, all);
   }
 
   public PlanInput withBundle(Bundle other) {

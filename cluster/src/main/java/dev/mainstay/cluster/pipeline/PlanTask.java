@@ -1,16 +1,27 @@
 package dev.mainstay.cluster.pipeline;
 
+import dev.mainstay.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Mutable: one part of a feature's plan. It changes only while the feature declares it. */
+/**
+ * Mutable: one part of a feature's plan. It changes only while the feature declares it.
+ *
+ * <p>Whatever a plan would repair, the status reports: it runs each task on its own facts, and
+ * reports the steps. It has no bundle, and nothing from {@link Feature#observe}. A task that needs
+ * those must declare {@link #reportedAs} or {@link #repairsNothing}.
+ */
 public final class PlanTask {
   private final Section section;
   private final Consumer<Planning> addSteps;
   private final List<ShownPhase> phases = new ArrayList<>();
   private Predicate<Planning> applies = _ -> true;
+
+  private Optional<List<ErrorCode>> codes = Optional.empty();
 
   private record ShownPhase(String path, String title, List<Milestone> reached) {}
 
@@ -38,6 +49,27 @@ public final class PlanTask {
   public PlanTask phase(String path, String title, Milestone... reached) {
     phases.add(new ShownPhase(path, title, List.of(reached)));
     return this;
+  }
+
+  /** The status has checks of its own for what this task repairs, and they have these codes. */
+  public PlanTask reportedAs(ErrorCode first, ErrorCode... more) {
+    codes = Optional.of(Stream.concat(Stream.of(first), Stream.of(more)).toList());
+    return this;
+  }
+
+  /** The task only refuses a plan, or accompanies the steps of other tasks. */
+  public PlanTask repairsNothing() {
+    codes = Optional.of(List.of());
+    return this;
+  }
+
+  public boolean isRunByStatus() {
+    return codes.isEmpty();
+  }
+
+  /** The codes of {@link #reportedAs}. */
+  public List<ErrorCode> statusCodes() {
+    return codes.orElse(List.of());
   }
 
   public Section section() {

@@ -80,7 +80,9 @@ public final class SparesFeature implements Feature {
   @Override
   public List<PlanTask> tasks() {
     return List.of(
-        new PlanTask(Section.SPARES, SparesFeature::plan).phase(PHASE, "prepare spares"));
+        new PlanTask(Section.SPARES, SparesFeature::plan)
+            .reportedAs(SpareError.SPARE_NOT_PREPARED)
+            .phase(PHASE, "prepare spares"));
   }
 
   private static void plan(Planning plan) {

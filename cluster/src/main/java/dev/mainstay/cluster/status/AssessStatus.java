@@ -96,6 +96,7 @@ public final class AssessStatus {
     Features.ALL.forEach(feature -> problems.addAll(feature.assess(cluster)));
     Features.objects(spec)
         .forEach(group -> problems.addAll(ObjectHealth.problems(group, spec, facts)));
+    problems.addAll(PendingRepairs.of(Features.tasks(), cluster, files));
     problems.addAll(keys.problems());
     problems.addAll(ExpectedRemovals.missingFromFile(spec, facts));
     if (facts.api().isEmpty()

@@ -98,6 +98,20 @@ public record ClusterStatus(
         .orElse(spec.kubernetes().tag());
   }
 
+  /**
+   * Whether it is healthy, or is degraded only by errors that {@linkplain ErrorCode#concernsVolumes
+   * concern volumes}.
+   */
+  public boolean isHealthyExceptForVolumes() {
+    List<Problem> errors = problems.stream().filter(Problem::isError).toList();
+    return state == State.HEALTHY
+        || (state == State.DEGRADED
+            && !errors.isEmpty()
+            && errors.stream().allMatch(error -> error.code().concernsVolumes())
+            && problems.stream()
+                .noneMatch(problem -> problem.code() == StatusError.PROXY_HEALTH_CHECK_BLOCKED));
+  }
+
   /** Whether no host accepts a login, as opposed to hosts that are only slow. */
   public boolean isUnreachable() {
     return etcd.members() == 0

@@ -35,8 +35,10 @@ public final class StoredFeature implements Feature {
   @Override
   public List<PlanTask> tasks() {
     return List.of(
-        PlanTask.throughApi(Section.POD_NETWORK, StoredFeature::storeImmutableSettings),
-        PlanTask.throughApi(Section.WORKLOADS, StoredFeature::store));
+        PlanTask.throughApi(Section.POD_NETWORK, StoredFeature::storeImmutableSettings)
+            .reportedAs(StatusError.CONFIGURATION_DRIFT),
+        PlanTask.throughApi(Section.WORKLOADS, StoredFeature::store)
+            .reportedAs(StatusError.CONFIGURATION_DRIFT));
   }
 
   /** Without this, a cluster would accept any file until all its nodes have joined. */

@@ -54,7 +54,7 @@ public final class VerifyFeature implements Feature {
 
   @Override
   public List<PlanTask> tasks() {
-    return List.of(new PlanTask(Section.VERIFICATION, VerifyFeature::plan));
+    return List.of(new PlanTask(Section.VERIFICATION, VerifyFeature::plan).repairsNothing());
   }
 
   private static void plan(Planning plan) {

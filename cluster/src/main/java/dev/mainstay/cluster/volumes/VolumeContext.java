@@ -91,6 +91,11 @@ public final class VolumeContext {
     return remote;
   }
 
+  /** The master that gets changes. */
+  public NodeSpec master() {
+    return masters.getFirst();
+  }
+
   public Instant now() {
     return clock.instant();
   }

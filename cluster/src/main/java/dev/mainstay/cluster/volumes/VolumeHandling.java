@@ -2,9 +2,9 @@ package dev.mainstay.cluster.volumes;
 
 /** What an apply does with the volumes of the nodes that it removes. */
 public enum VolumeHandling {
-  /** They move if the server is deleted. Those of a dead node follow their annotation. */
+  /** They move to other nodes. Those of a dead node follow their annotation. */
   DEFAULT,
-  /** They also move from listed nodes. */
+  /** The same, requested with {@code --move-volumes}. */
   MOVE,
   /** They stay on the machine, or are deleted with it. */
   ABANDON;

@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.nodes.gate.Consent;
 import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.nodes.gate.LossGate;
 import dev.mainstay.cluster.nodes.gate.RemovalGate;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.providers.Resource;
@@ -35,30 +36,42 @@ import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Deletes every server and other resource that Mainstay has created for a cluster. */
 public final class DestroyOperation implements Operation {
   private final ProvidedCluster provided;
+  private final DestroyRequest request;
 
   /** Throws {@link Failure.Usage} if the cluster has no provider. */
   public DestroyOperation(ManagedCluster cluster) {
-    provided =
+    this(cluster, DestroyRequest.PLAIN);
+  }
+
+  /** The same with options. */
+  public DestroyOperation(ManagedCluster cluster, DestroyRequest request) {
+    this(
         ProvidedCluster.of(cluster)
             .orElseThrow(() ->
                 new Failure.Usage(
                     ServerError.NO_PROVIDER,
                     "the cluster file has no provider, so Mainstay cannot delete any server",
                     Message.of(
-                        "To remove Kubernetes from your own hosts, run %s.", mainstay("reset"))));
+                        "To remove Kubernetes from your own hosts, run %s.", mainstay("reset")))),
+        request);
+  }
+
+  DestroyOperation(ProvidedCluster provided, DestroyRequest request) {
+    this.provided = provided;
+    this.request = request;
   }
 
   @Override
   public Proposal plan() throws InterruptedException {
-    return proposal(provided.inventory(Set.of()));
+    return proposal(provided.inventory(Set.of()), Consent.Level.REVIEWED, _ -> {});
   }
 
   @Override
@@ -72,7 +85,7 @@ public final class DestroyOperation implements Operation {
             Set.of(),
             hosts -> {
               Inventory inventory = provided.inventory(Set.of());
-              Proposal proposal = proposal(inventory);
+              Proposal proposal = proposal(inventory, runner.consent(), observer::note);
               if (inventory.state() == Inventory.State.RUNNING) {
                 // The lock dies with the masters, so it can only show that no other run is active.
                 cluster.with(inventory.current(provided.file())).lock(hosts).close();
@@ -88,12 +101,29 @@ public final class DestroyOperation implements Operation {
     return runner.result();
   }
 
-  private Proposal proposal(Inventory inventory) throws InterruptedException {
+  private Proposal proposal(Inventory inventory, Consent.Level level, Consumer<Message> notes)
+      throws InterruptedException {
     ClusterSpec file = provided.file();
     refuseUnsafe(file, inventory);
     Prices prices = provided.pricesIfAvailable();
     ServerSteps steps = provided.steps(inventory, prices);
-    List<Departure> departures = departures(inventory);
+    DestroyedData data =
+        DestroyedData.find(
+            provided, inventory, request.backups() != DestroyRequest.LastBackups.NONE);
+    List<Departure> departures = departures(inventory, data);
+    PrepareDestruction preparation =
+        new PrepareDestruction(provided, inventory, request, data, notes);
+    List<Loss> losses = preparation.losses();
+    Consent consent =
+        new Consent(
+            level,
+            departures.stream().map(Departure::node).collect(Collectors.toSet()),
+            request.acceptedLosses(),
+            request.abandonsVolumes());
+    Optional<Failure> refusal = new LossGate(consent).refusal(losses, request.arguments());
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
     List<Resource> resources = steps.servers().resources();
     // Forgetting a cluster needs a confirmation too, because the credentials may be those of
     // another project.
@@ -103,7 +133,7 @@ public final class DestroyOperation implements Operation {
                 && inventory.members().isEmpty()
                 && provided.unlistedLogins().isEmpty()
             ? new Plan<>(List.of())
-            : steps.destruction(departures, resources);
+            : preparation.before(steps.destruction(departures, resources), steps);
     Optional<ServerPlan.Summary> summary =
         Optional.of(
                 new ServerPlan(List.of(), List.of(), departures, List.of(), Optional.empty(), false)
@@ -130,24 +160,26 @@ public final class DestroyOperation implements Operation {
     return new Proposal(
         file.with(ServersFeature.FINDINGS, new Findings(List.of(), summary, false)),
         plan,
-        List.of(),
+        losses.stream().map(Loss::warning).toList(),
         List.of(),
         summary.map(ServerPlan.Summary::text).stream().toList(),
         Optional.of(
             "This deletes the servers of cluster %s with all their data, including the etcd backups on its masters."
-                .formatted(file.name())),
+                    .formatted(file.name())
+                + Loss.danger(losses).map(" "::concat).orElse("")),
         new Proposal.Wording(
             Message.from("Nothing to delete. The provider lists nothing of this cluster." + rest),
             Message.from("The cluster and its servers are deleted." + rest),
-            mainstay("destroy")));
+            mainstay(request.arguments())));
   }
 
-  /** Whoever confirms a destruction names all its servers. */
-  private List<Departure> departures(Inventory inventory) throws InterruptedException {
-    Map<String, List<Loss>> data = dataIfAvailable(inventory);
+  /**
+   * Whoever confirms a destruction names all its servers. Their data needs a consent of its own.
+   */
+  private List<Departure> departures(Inventory inventory, DestroyedData data) {
     List<Departure> all =
         inventory.servers().stream()
-            .map(server -> Departure.stray(server, data.getOrDefault(server.id(), List.of())))
+            .map(server -> Departure.stray(server, data.on(server)))
             .toList();
     // A cluster that is down may be destroyed, but not one whose listing is wrong.
     boolean isInDoubt =
@@ -167,15 +199,6 @@ public final class DestroyOperation implements Operation {
       throw inventory.refusal();
     }
     return all;
-  }
-
-  /** The confirmation covers all data, so an unhealthy cluster can be destroyed too. */
-  private Map<String, List<Loss>> dataIfAvailable(Inventory inventory) throws InterruptedException {
-    try {
-      return provided.data(inventory, data -> data.on(inventory.servers(), _ -> Set.of()));
-    } catch (Failure _) {
-      return Map.of();
-    }
   }
 
   private void refuseUnsafe(ClusterSpec file, Inventory inventory) {

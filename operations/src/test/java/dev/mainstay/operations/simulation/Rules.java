@@ -35,6 +35,10 @@ final class Rules {
   private final Set<String> drained = new LinkedHashSet<>();
 
   private Command command = Command.of(ClusterText.of(1, 0), Level.NONE);
+
+  /** The rules are those of an apply. */
+  boolean areSuspended;
+
   private List<Machine> readyAtStart = List.of();
   private Set<Machine> markedAtStart = Set.of();
 
@@ -60,7 +64,7 @@ final class Rules {
   }
 
   private void require(boolean holds, String rule, String node) {
-    if (!holds) {
+    if (!holds && !areSuspended) {
       violations.add(rule + ": " + node);
       // Without a quorum, the command would wait for minutes.
       world.killsAt = _ -> true;

@@ -61,9 +61,10 @@ record Control(String label, String choice, Place place) {
               : control("Replace a node", CHANGE).filter(_ -> words.size() > 1);
       case "--reboot", "--reboot-required" -> control("Plan a reboot", actions.orElse(NODES));
       case "--remove" -> control("Save and plan", CHANGE);
-      case "--move-volumes" -> control("Volumes of removed nodes", " with “move”", APPLY_FORMS);
+      case "--move-volumes" -> control("Volumes of removed nodes", " with “default”", APPLY_FORMS);
       case "--abandon-volumes" ->
           control("Volumes of removed nodes", " with “abandon”", APPLY_FORMS);
+      case "--no-backup" -> control("Take no last backup", SETTINGS);
       case "--lost" ->
           control(
               "Masters that are permanently lost", node.map(" with "::concat).orElse(""), BACKUPS);

@@ -123,7 +123,7 @@ public record Backups(Path directory) {
     }
   }
 
-  private Path of(ManagedCluster cluster) {
+  Path of(ManagedCluster cluster) {
     return directory.resolve(cluster.spec().name().value());
   }
 }

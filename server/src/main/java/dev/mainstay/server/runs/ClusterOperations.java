@@ -17,6 +17,7 @@ import dev.mainstay.operations.autopilot.Task;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import dev.mainstay.operations.servers.DestroyOperation;
+import dev.mainstay.operations.servers.DestroyRequest;
 import dev.mainstay.operations.volumes.VolumeOperation;
 import dev.mainstay.server.clusters.Workspace;
 import java.util.List;
@@ -54,7 +55,16 @@ public record ClusterOperations(Backups backups) implements RunOperations {
       case RECOVER -> new RecoverOperation(cluster, names(request.lost()));
       case UNDO -> new UndoOperation(cluster, names(request.lost()));
       case RESET -> new ResetOperation(cluster);
-      case DESTROY -> new DestroyOperation(cluster);
+      case DESTROY ->
+          new DestroyOperation(
+              cluster,
+              new DestroyRequest(
+                  request.volumes().equals(Optional.of(VolumeHandling.ABANDON))
+                      ? DestroyRequest.LastBackups.NONE
+                      : DestroyRequest.LastBackups.IF_CONFIGURED,
+                  Set.of(),
+                  false,
+                  Optional.of(backups.of(cluster))));
       case VOLUME_MOVE ->
           VolumeOperation.move(
               cluster,

@@ -63,7 +63,7 @@ public record RunRequest(
           "volumes",
           TEXT,
           "For apply: what happens to the volumes of the nodes that are removed or replaced. One"
-              + " of: default, move, abandon.");
+              + " of: default, move, abandon. For destroy: abandon takes no last backup.");
 
   /** The field that accepts host keys. */
   static final Field TRUST =
@@ -210,7 +210,7 @@ public record RunRequest(
 
   /** This request with the field {@link #VOLUMES}, if {@code input} has it. */
   RunRequest handlingVolumes(Input input) {
-    if (optional(input, "volumes", kind == RunKind.APPLY).isEmpty()) {
+    if (optional(input, "volumes", kind == RunKind.APPLY || kind == RunKind.DESTROY).isEmpty()) {
       return this;
     }
     Optional<VolumeHandling> handling =

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.drill.DrillReport;
 import dev.mainstay.cluster.drill.Fault;
 import dev.mainstay.cluster.drill.RunDrill;
 import dev.mainstay.cluster.etcd.BackupEtcd;
+import dev.mainstay.cluster.nodes.gate.LossError;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.volumes.ClaimName;
@@ -153,10 +154,16 @@ final class RunWork {
                 .flatMap(notes -> notes)
                 .toList(),
             Stream.concat(
-                    proposal.danger().or(() -> danger(planned)).stream(),
+                    Stream.concat(
+                        danger(planned)
+                            .filter(
+                                _ -> request.kind() == RunKind.APPLY || proposal.danger().isEmpty())
+                            .stream(),
+                        proposal.danger().stream()),
                     request
                         .volumes()
-                        .filter(VolumeHandling.ABANDON::equals)
+                        .filter(choice ->
+                            choice == VolumeHandling.ABANDON && request.kind() == RunKind.APPLY)
                         .map(_ -> ABANDONS_VOLUMES)
                         .stream())
                 .reduce((first, second) -> first + " " + second),
@@ -252,7 +259,8 @@ final class RunWork {
               .run(approval, observer(guard, start), stop)
               .plans();
     } catch (Failure.Refused refused) {
-      if (request.kind() == RunKind.APPLY && refused.code() == ChangeError.REMOVAL_NOT_CONFIRMED) {
+      if ((request.kind() == RunKind.APPLY && refused.code() == ChangeError.REMOVAL_NOT_CONFIRMED)
+          || refused.code() == LossError.LOSS_NOT_ACCEPTED) {
         return notCovered(approved, hasStarted.get());
       }
       throw refused;

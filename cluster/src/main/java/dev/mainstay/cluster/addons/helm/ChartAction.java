@@ -8,9 +8,12 @@ import dev.mainstay.cluster.addons.objects.DiffText;
 import dev.mainstay.cluster.addons.objects.HiddenValues;
 import dev.mainstay.cluster.addons.objects.ObjectChange;
 import dev.mainstay.cluster.addons.releases.ReleaseName;
+import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.NodeSpec;
 import java.util.List;
 
 /** The actions that change Helm releases. Their content may be secret, so they never print it. */
@@ -81,6 +84,16 @@ public abstract sealed class ChartAction implements RunnableAction {
 
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
-    return ChartSteps.run(context.remote(), context.controlPlane().readyMaster(), this, progress);
+    NodeSpec master = context.controlPlane().readyMaster();
+    context.announced().require(losses(context.remote(), master));
+    return ChartSteps.run(context.remote(), master, this, progress);
+  }
+
+  /**
+   * The claims that are deleted with its objects. Throws {@link Failure.Failed} if that is unknown.
+   */
+  public final List<Loss> losses(RemoteScripts remote, NodeSpec master)
+      throws InterruptedException {
+    return new OwnedClaims(remote, master).lostWith(changes);
   }
 }

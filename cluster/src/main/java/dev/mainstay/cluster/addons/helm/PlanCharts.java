@@ -86,7 +86,7 @@ public record PlanCharts(
     return Steps.onCluster(
         REMOVE + "/" + name,
         StepReason.ADDON_UNWANTED,
-        "remove %s from the namespace %s, and keep its CRDs and volumes"
+        "remove %s from the namespace %s, and keep the CRDs and claims that it contains"
             .formatted(name.name(), name.namespace()),
         Set.of(),
         action);

@@ -32,6 +32,14 @@ record PlanRepair(List<Preview> objects, Map<ObjectId, String> obstacles) {
    */
   static PlanRepair of(ClusterView cluster, WantedRelease wanted, Release release, LiveObjects live)
       throws InterruptedException {
+    return of(
+        cluster, wanted.addon(), wanted.hidden(Optional.of(release), List.of()), release, live);
+  }
+
+  /** The same without reading the add-on's files. {@code hidden} applies to the obstacles. */
+  static PlanRepair of(
+      ClusterView cluster, AddonSpec addon, HiddenValues hidden, Release release, LiveObjects live)
+      throws InterruptedException {
     Map<ObjectId, KubeObject> declared = cluster.served().byId(release.objects());
     Map<ObjectId, String> obstacles = new LinkedHashMap<>();
     List<KubeObject> suspects = new ArrayList<>();
@@ -60,9 +68,9 @@ record PlanRepair(List<Preview> objects, Map<ObjectId, String> obstacles) {
       }
     }
     Applier applier = Applier.ofRelease(release.name(), release.latest().isServerSide());
-    HiddenValues hidden = wanted.hidden(Optional.of(release), List.of());
+
     List<Preview> drifted = new ArrayList<>();
-    for (Preview object : Preview.of(cluster, wanted.addon(), applier, suspects, declared, live)) {
+    for (Preview object : Preview.of(cluster, addon, applier, suspects, declared, live)) {
       if (object.live().isEmpty()) {
         drifted.add(object);
       } else if (Drift.mayDiffer(object.applied(), object.live().orElseThrow())) {

@@ -18,7 +18,8 @@ import tools.jackson.databind.node.ObjectNode;
  * <pre>
  * 1. fields that the user ignores,
  * 2. fields that a controller has set, unless the manifest has a new value for them,
- * 3. a CA for which the manifest has only a placeholder.
+ * 3. a CA for which the manifest has only a placeholder,
+ * 4. a StorageClass that was made non-default, because restoring it would leave two defaults.
  * </pre>
  */
 public final class PreservedFields {
@@ -57,7 +58,12 @@ public final class PreservedFields {
         controllers.stream().anyMatch(JsonNode::isEmpty) && wanted.equals(before);
     boolean isPlaceholder =
         path.endsWith(".caBundle") && Set.of("", "Cg==").contains(wanted.asString(""));
-    if (ignored.contains(path) || ((isControlled || isPlaceholder) && !live.isMissingNode())) {
+    boolean isDemoted =
+        path.endsWith(".storageclass.kubernetes.io/is-default-class")
+            && wanted.equals(before)
+            && live.asString("").equals("false");
+    if (ignored.contains(path)
+        || ((isControlled || isPlaceholder || isDemoted) && !live.isMissingNode())) {
       return live;
     }
     if (wanted.isArray()) {

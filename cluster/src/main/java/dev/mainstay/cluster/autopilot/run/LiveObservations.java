@@ -13,7 +13,6 @@ import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
-import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.time.Duration;
@@ -86,10 +85,10 @@ public final class LiveObservations implements Observations {
       return incomplete;
     }
     ClusterStatus status = new ShowStatus(present, clock).show(applied(), Duration.ofSeconds(30));
-    return status.state() == ClusterStatus.State.HEALTHY
+    return status.isHealthyExceptForVolumes()
         ? Optional.empty()
         : status.problems().stream()
-            .filter(Problem::isError)
+            .filter(problem -> problem.isError() && !problem.code().concernsVolumes())
             .map(ClusterHealth::line)
             .findFirst()
             .or(() -> Optional.of("its status is " + status.state().word()));

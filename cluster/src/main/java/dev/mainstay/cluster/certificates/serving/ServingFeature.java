@@ -2,6 +2,7 @@ package dev.mainstay.cluster.certificates.serving;
 
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.certificates.NodeCertificates;
+import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
@@ -76,6 +77,7 @@ public final class ServingFeature implements Feature {
                 Section.WORKLOADS,
                 plan ->
                     plan.input().find(Requests.class).ifPresent(requests -> plan(plan, requests)))
+            .reportedAs(StatusError.KUBELET_UNREACHABLE)
             .phase(PHASE, "approve kubelet serving certificates"));
   }
 

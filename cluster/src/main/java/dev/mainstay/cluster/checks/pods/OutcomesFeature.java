@@ -89,8 +89,10 @@ public final class OutcomesFeature implements Feature {
                     plan.input()
                         .find(Found.class)
                         .ifPresent(found -> repair(plan, NodeDefects.of(found.nodes()))))
+            .reportedAs(OutcomeError.POD_NETWORK_DAMAGED, OutcomeError.POD_ADDRESSES_LEAKED)
             .phase(PHASE, "repair the pod network", Milestone.HOSTS_PREPARED),
         new PlanTask(Section.AFTER_ADDONS, OutcomesFeature::restartDns)
+            .reportedAs(OutcomeError.DNS_NAMESERVER_OUTDATED)
             .phase(DNS, "update the nameservers of CoreDNS"));
   }
 

@@ -46,9 +46,12 @@ public final class PreparationFeature implements Feature {
   public List<PlanTask> tasks() {
     return List.of(
         new PlanTask(Section.START, plan -> plan(plan, NEW_HOSTS))
+            .reportedAs(StatusError.CONFIGURATION_DRIFT)
             .phase(NEW_HOSTS, "prepare new hosts", NEW_HOSTS_PREPARED),
-        new PlanTask(Section.MASTER_RECONFIGURATION, plan -> plan(plan, PlanHosts.CHANGE_ROLE)),
+        new PlanTask(Section.MASTER_RECONFIGURATION, plan -> plan(plan, PlanHosts.CHANGE_ROLE))
+            .reportedAs(StatusError.CONFIGURATION_DRIFT),
         new PlanTask(Section.CONTROL_PLANE, plan -> plan(plan, NODES))
+            .reportedAs(StatusError.CONFIGURATION_DRIFT)
             .phase(
                 NODES,
                 "change the preparation of running nodes, in turn",

@@ -28,11 +28,14 @@ public final class DnsFeature implements Feature {
   public List<PlanTask> tasks() {
     return List.of(
         PlanTask.throughApi(Section.POD_NETWORK, plan -> new PlanDns(plan).forwardToHosts()),
-        PlanTask.throughApi(
-            Section.CLUSTER_SETTINGS, plan -> new PlanDns(plan).configureAndSpread()),
+        PlanTask.throughApi(Section.CLUSTER_SETTINGS, plan -> new PlanDns(plan).configure()),
+        PlanTask.throughApi(Section.CLUSTER_SETTINGS, plan -> new PlanDns(plan).spread())
+            .reportedAs(StatusError.DNS_ON_ONE_NODE),
         new PlanTask(Section.AFTER_ADDONS, plan -> new PlanDns(plan).spreadAfterAddons())
+            .reportedAs(StatusError.DNS_ON_ONE_NODE)
             .phase(PlanDns.AFTER_ADDONS, "spread the CoreDNS pods"),
-        new PlanTask(Section.MAINTENANCE, plan -> new PlanDns(plan).spreadAfterOsUpdates()));
+        new PlanTask(Section.MAINTENANCE, plan -> new PlanDns(plan).spreadAfterOsUpdates())
+            .repairsNothing());
   }
 
   @Override

@@ -24,6 +24,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Plans the changes to CoreDNS: its forwarding, the {@code dns} key and the placement of its pods.
@@ -88,10 +90,17 @@ final class PlanDns {
     }
   }
 
-  /** Applies the {@code dns} key, and spreads the pods if they are, or will be, on one node. */
-  void configureAndSpread() {
-    Set<String> settings = configure();
-    plan.reach(API_CONFIGURED, settings);
+  /** Applies the {@code dns} key. */
+  void configure() {
+    plan.reach(API_CONFIGURED, settings());
+  }
+
+  /** Spreads the pods if they are, or will be, on one node. */
+  void spread() {
+    Set<String> settings =
+        Stream.of(Planning.API_PHASE + "/dns-settings")
+            .filter(plan.draft()::has)
+            .collect(Collectors.toSet());
     if (!NodeStartup.blocksPods(spec, facts) && !staysInPlace()) {
       spreadsDnsAfter(!settings.isEmpty() || plan.draft().has(PlanObjects.stepId(DnsObjects.NAME)))
           .ifPresent(after -> {
@@ -109,7 +118,7 @@ final class PlanDns {
     }
   }
 
-  private Set<String> configure() {
+  private Set<String> settings() {
     DnsChange change = DnsChange.of(spec.network().dns(), facts.api());
     if (!spec.network().dns().managed() || change.isEmpty()) {
       return Set.of();

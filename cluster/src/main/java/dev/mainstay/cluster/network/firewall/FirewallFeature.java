@@ -130,6 +130,7 @@ public final class FirewallFeature implements Feature {
   public List<PlanTask> tasks() {
     return List.of(
         new PlanTask(Section.START, plan -> new PlanPeers(plan).admit())
+            .repairsNothing()
             .phase(PlanPeers.ADMIT, "prepare the firewalls", Milestone.PEERS_ADMITTED),
         new PlanTask(Section.WORKLOADS, plan -> new PlanPeers(plan).narrow())
             .phase(PlanPeers.NARROW, "remove old addresses from the firewalls"));

@@ -3,6 +3,8 @@ package dev.mainstay.cluster.network.pods;
 import static dev.mainstay.cluster.pipeline.Milestone.NETWORK_APPLIED;
 
 import dev.mainstay.cluster.checks.cluster.MissingNetwork;
+import dev.mainstay.cluster.objects.ObjectError;
+import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.ObjectGroup;
@@ -38,7 +40,9 @@ public final class PodNetworkFeature implements Feature {
 
   @Override
   public List<PlanTask> tasks() {
-    return List.of(PlanTask.throughApi(Section.POD_NETWORK, PodNetworkFeature::plan));
+    return List.of(
+        PlanTask.throughApi(Section.POD_NETWORK, PodNetworkFeature::plan)
+            .reportedAs(ObjectError.OBJECT_DAMAGED, ObservationError.POD_NETWORK_MISSING));
   }
 
   private static void plan(Planning plan) {

@@ -27,6 +27,7 @@ public final class PoliciesFeature implements Feature {
   public List<PlanTask> tasks() {
     return List.of(
         new PlanTask(Section.WORKLOADS, PoliciesFeature::plan)
+            .reportedAs(PolicyError.POLICIES_NOT_ENFORCED, PolicyError.POLICY_RULES_LEFT)
             .phase(PlanPolicies.PHASE, PlanPolicies.TITLE));
   }
 

@@ -45,6 +45,8 @@ public final class VirtualIpFeature implements Feature {
   public List<PlanTask> tasks() {
     return List.of(
         new PlanTask(Section.UPDATES, VirtualIpFeature::plan)
+            .reportedAs(
+                VirtualIpError.VIRTUAL_IP_SERVICE_STOPPED, VirtualIpError.VIRTUAL_IP_NOT_HELD)
             .phase(PlanVirtualIp.PHASE, PlanVirtualIp.TITLE));
   }
 

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.nodes.cloud;
 import dev.mainstay.cluster.certificates.serving.ApproveRequests;
 import dev.mainstay.cluster.certificates.serving.ServingRequests;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.nodes.cloud.state.CloudError;
 import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
 import dev.mainstay.cluster.nodes.labels.LabelChanges;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -76,6 +77,7 @@ public final class CloudFeature implements Feature {
   public List<PlanTask> tasks() {
     return List.of(
         new PlanTask(Section.WORKLOADS, CloudFeature::plan)
+            .reportedAs(CloudError.NODE_UNINITIALIZED)
             .phase(PHASE, "wait for the cloud controller manager"));
   }
 

@@ -6,11 +6,13 @@ import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.gate.LossError;
+import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.Pods;
 import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,6 +26,8 @@ import tools.jackson.databind.JsonNode;
  * volumes once those pods are gone, for example after a drain.
  */
 public record TerminatingClaims(List<Held> held) {
+  static final String SUBJECT = "the deleted claims that pods still use";
+
   /** A claim, and one pod that keeps it. {@code node} is the name of that pod's Node. */
   public record Held(ClaimName claim, String volume, String pod, String node) {}
 
@@ -64,6 +68,11 @@ public record TerminatingClaims(List<Held> held) {
       }
     }
     return new TerminatingClaims(held);
+  }
+
+  /** The same through the first of {@code masters} that responds. */
+  public static TerminatingClaims query(RemoteScripts remote, List<NodeSpec> masters) {
+    return query(new ApiLists(SUBJECT, remote, masters));
   }
 
   /** What is lost if the pods of {@code node} are evicted or deleted. */

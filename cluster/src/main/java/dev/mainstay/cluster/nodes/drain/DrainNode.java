@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.KubeClient;
+import dev.mainstay.cluster.nodes.data.TerminatingClaims;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -46,14 +48,26 @@ public final class DrainNode {
   private final RemoteScripts remote;
   private final ControlPlane controlPlane;
   private final KeepServing workloads;
+  private final Consumer<NodeSpec> guard;
 
   /** The work to do while a node is drained. */
   public interface Work {
     void run() throws InterruptedException;
   }
 
-  /** {@code pause} is the time between two observations of the workloads. */
-  DrainNode(ClusterSpec spec, RemoteScripts remote, ControlPlane controlPlane, Duration pause) {
+  /**
+   * Drains nothing yet.
+   *
+   * @param pause the time between two observations of the workloads
+   * @param guard throws if the pods of a node must not be evicted
+   */
+  DrainNode(
+      ClusterSpec spec,
+      RemoteScripts remote,
+      ControlPlane controlPlane,
+      Duration pause,
+      Consumer<NodeSpec> guard) {
+    this.guard = guard;
     this.spec = spec;
     this.remote = remote;
     this.controlPlane = controlPlane;
@@ -66,7 +80,21 @@ public final class DrainNode {
         DrainNode.class,
         () ->
             new DrainNode(
-                context.spec(), context.remote(), context.controlPlane(), Duration.ofSeconds(1)));
+                context.spec(),
+                context.remote(),
+                context.controlPlane(),
+                Duration.ofSeconds(1),
+                node -> requireAnnounced(context, node)));
+  }
+
+  /** Evicting the last pod of a deleted claim erases its volume. */
+  private static void requireAnnounced(StepContext context, NodeSpec node) {
+    ClusterSpec spec = context.spec();
+    context
+        .announced()
+        .require(
+            TerminatingClaims.query(context.remote(), context.facts().reachable(spec.masters()))
+                .on(spec.kubernetesName(node)));
   }
 
   /**
@@ -84,7 +112,7 @@ public final class DrainNode {
     boolean staysCordoned;
     try {
       try {
-        readyBefore = workloads.admit(drain, progress);
+        readyBefore = admit(node, drain, progress);
         evictAll(
             node,
             timeout,
@@ -129,7 +157,7 @@ public final class DrainNode {
       throws InterruptedException {
     KeepServing.Drain drain =
         new KeepServing.Drain(spec.kubernetesName(node).value(), false, timeout);
-    Map<String, Integer> readyBefore = workloads.admit(drain, progress);
+    Map<String, Integer> readyBefore = admit(node, drain, progress);
     evictAll(
         node,
         timeout,
@@ -156,7 +184,7 @@ public final class DrainNode {
     ExpectedPods pods = new ExpectedPods(remote, controlPlane, spec.kubernetesName(node));
     Map<String, Integer> expected = pods.record(workloads.observe());
     try {
-      workloads.admit(drain, progress);
+      admit(node, drain, progress);
       evictAll(node, timeout, remedy -> KEPT + remedy, progress);
       List<Replicas> missing = workloads.awaitRecovery(drain, expected, true, progress);
       if (!missing.isEmpty()) {
@@ -181,6 +209,15 @@ public final class DrainNode {
       }
       throw failed;
     }
+  }
+
+  /** The admission can wait for long, and may already evict some pods. */
+  private Map<String, Integer> admit(NodeSpec node, KeepServing.Drain drain, Progress progress)
+      throws InterruptedException {
+    guard.accept(node);
+    Map<String, Integer> readyBefore = workloads.admit(drain, progress);
+    guard.accept(node);
+    return readyBefore;
   }
 
   private static void warnOfMissingPods(List<Replicas> missing, Progress progress) {

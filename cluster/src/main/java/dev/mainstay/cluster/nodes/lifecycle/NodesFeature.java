@@ -9,7 +9,9 @@ import static dev.mainstay.cluster.pipeline.Milestone.NODES_RETURNED;
 import static dev.mainstay.cluster.pipeline.Milestone.NODES_UPDATED;
 import static dev.mainstay.cluster.pipeline.Milestone.SETTINGS_STORED;
 import static dev.mainstay.cluster.pipeline.Milestone.WORKERS_JOINED;
+import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.etcd.members.Peers;
 import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.nodes.drain.FindBlockingBudgets;
@@ -35,9 +37,11 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -66,6 +70,19 @@ public final class NodesFeature implements Feature {
         .api()
         .ifPresent(api -> warnings.addAll(Peers.of(facts).problems(new Quorum(api.members()))));
     return warnings;
+  }
+
+  @Override
+  public List<Problem> assess(ClusterState cluster) {
+    return new PlanRemovals(cluster.spec(), cluster.facts(), Duration.ZERO)
+        .returns().stream()
+            .map(step ->
+                Problem.warning(
+                    StatusError.CONFIGURATION_DRIFT,
+                    step.node(),
+                    "a run has taken the node out of service, and has not finished",
+                    Message.of("Unless that run is still active, run %s.", mainstay("apply"))))
+            .toList();
   }
 
   @Override
@@ -133,7 +150,12 @@ public final class NodesFeature implements Feature {
   }
 
   private static PlanTask task(Section section, Consumer<NodeLifecycle> part) {
-    return new PlanTask(section, plan -> part.accept(NodeLifecycle.of(plan)));
+    return new PlanTask(section, plan -> part.accept(NodeLifecycle.of(plan)))
+        .reportedAs(
+            StatusError.CONFIGURATION_DRIFT,
+            StatusError.COMPONENT_UNHEALTHY,
+            StatusError.NODE_VERSION_DIFFERS,
+            StatusError.NODE_MISSING_FROM_FILE);
   }
 
   @Override

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toSet;
 
 import dev.mainstay.cluster.etcd.members.Peers;
 import dev.mainstay.cluster.etcd.members.Quorum;
+import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.nodes.labels.SavedLabels;
@@ -27,7 +28,6 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.file.FailoverKeys;
-import dev.mainstay.model.provider.NodeGroups;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,6 +36,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -207,7 +208,7 @@ public final class PlanRemovals {
     List<Step<Action>> steps = new ArrayList<>();
     Set<String> previous = Set.of();
     for (NodeRemoval removal : removals.stream().filter(PlanRemovals::isDrained).toList()) {
-      boolean hasServer = hasServer(spec, facts, removal);
+      boolean hasServer = removal.hasServer(spec, facts);
       steps.add(
           step(
               DRAIN,
@@ -228,13 +229,6 @@ public final class PlanRemovals {
     return steps;
   }
 
-  /** Whether the node belongs to a group, or did so until the cluster file was edited. */
-  public static boolean hasServer(ClusterSpec spec, ClusterFacts facts, NodeRemoval removal) {
-    return removal.cause() == Cause.REMOVED
-        && Stream.concat(Stream.of(spec), facts.recorded().stream())
-            .anyMatch(one -> NodeGroups.isInGroup(one, removal.node().name()));
-  }
-
   /** Makes the steps that follow each drain also wait for the {@code releases} of its node. */
   public void await(Function<NodeSpec, Set<String>> releases) {
     for (NodeRemoval removal : removals) {
@@ -252,7 +246,7 @@ public final class PlanRemovals {
 
   /** The same for the nodes of groups, which stay in the cluster if one of these steps fails. */
   public Set<String> drainedServers() {
-    return released(removal -> hasServer(spec, facts, removal));
+    return released(removal -> removal.hasServer(spec, facts));
   }
 
   private Set<String> released(Predicate<NodeRemoval> isIncluded) {
@@ -342,20 +336,7 @@ public final class PlanRemovals {
                 lastOf(removal),
                 new RemovalAction.SuspendFencing(removal.node())));
       }
-      removal
-          .host()
-          .ifPresent(host ->
-              resets.add(
-                  step(
-                      RESET,
-                      removal,
-                      ResetCluster.describe(spec)
-                          + (removal.node().isMaster() && !hasServer(spec, facts, removal)
-                              ? "; the etcd backups on this host are deleted too"
-                              : ""),
-                      Disruption.NODE,
-                      lastOf(removal),
-                      RemovalAction.Reset.of(removal.node(), host))));
+      removal.host().ifPresent(host -> resets.add(reset(removal, host)));
       if (changesRole) {
         NodeSpec next = spec.node(removal.node().name()).orElseThrow();
         resets.add(
@@ -384,6 +365,43 @@ public final class PlanRemovals {
     List<Step<Action>> steps = new ArrayList<>(resets);
     steps.addAll(deletions);
     return steps;
+  }
+
+  /** The release of a server has already copied its backups. */
+  private Step<Action> reset(NodeRemoval removal, HostFacts host) {
+    RemovalAction.Reset reset = RemovalAction.Reset.of(removal.node(), host);
+    boolean hasBackups = removal.node().isMaster() && !removal.hasServer(spec, facts);
+    Optional<NodeSpec> heir = heir(spec, facts).filter(_ -> hasBackups);
+    return heir.isPresent()
+        ? step(
+            RESET,
+            removal,
+            "copy the etcd backups to "
+                + heir.get().name()
+                + ", then "
+                + ResetCluster.describe(spec),
+            Disruption.NODE,
+            lastOf(removal),
+            new RemovalAction.ResetMaster(reset, heir.get()))
+        : step(
+            RESET,
+            removal,
+            ResetCluster.describe(spec)
+                + (hasBackups ? "; the etcd backups on this host are deleted too" : ""),
+            Disruption.NODE,
+            lastOf(removal),
+            reset);
+  }
+
+  /**
+   * The master that gets the etcd backups of one that leaves. The newest one is the successor in a
+   * replacement.
+   */
+  public static Optional<NodeSpec> heir(ClusterSpec spec, ClusterFacts facts) {
+    return spec.masters().reversed().stream()
+        .filter(master -> facts.hostMatches(master, HostFacts::isProvisioned))
+        .filter(master -> !facts.isLeaving(master))
+        .findFirst();
   }
 
   /**

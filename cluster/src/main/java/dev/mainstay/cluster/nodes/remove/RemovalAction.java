@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.nodes.remove;
 
+import dev.mainstay.cluster.etcd.HandOverBackups;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
@@ -94,6 +95,14 @@ public sealed interface RemovalAction extends RunnableAction {
     }
   }
 
+  /** Resets a master after {@code heir} has got its etcd backups. */
+  record ResetMaster(Reset reset, NodeSpec heir) implements RemovalAction {
+    @Override
+    public boolean endsNode() {
+      return true;
+    }
+  }
+
   @Override
   default boolean run(StepContext context, Progress progress) throws InterruptedException {
     RemoveNode steps =
@@ -112,6 +121,10 @@ public sealed interface RemovalAction extends RunnableAction {
       case SuspendFencing(NodeSpec node) -> steps.suspendFencing(node);
       case DeleteNode(NodeSpec node) -> steps.deleteNode(node);
       case ReturnNode node -> steps.putBack(node, DrainNode.of(context));
+      case ResetMaster(Reset reset, NodeSpec heir) -> {
+        new HandOverBackups(context.remote(), reset.node(), heir).run(progress);
+        yield ResetCluster.reset(context.remote(), reset);
+      }
       case Reset reset -> ResetCluster.reset(context.remote(), reset);
     };
   }

@@ -127,7 +127,7 @@ public record ServerData(
         .collect(Collectors.toSet());
   }
 
-  private KubernetesName nodeOf(Server server) {
+  public KubernetesName nodeOf(Server server) {
     return new KubernetesName(Labels.node(server) + spec.nodeNames().suffix(spec.domain()));
   }
 

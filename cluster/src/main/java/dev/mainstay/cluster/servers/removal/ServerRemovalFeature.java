@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.servers.removal;
 
-import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.remove.PlanRemovals;
 import dev.mainstay.cluster.observe.NodeRemoval;
@@ -19,7 +18,6 @@ import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
-import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Setting;
 import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
@@ -114,7 +112,7 @@ public final class ServerRemovalFeature implements Feature {
       if (!removal.serves() || removal.cause() != NodeRemoval.Cause.REMOVED) {
         continue;
       }
-      if (!PlanRemovals.hasServer(plan.spec(), plan.facts(), removal)) {
+      if (!removal.hasServer(plan.spec(), plan.facts())) {
         if (permit.missingServers().isPresent()) {
           throw permit.missingServers().get();
         }
@@ -128,7 +126,7 @@ public final class ServerRemovalFeature implements Feature {
                   .filter(one -> one.server().isPresent())
                   .orElseThrow(() -> permit.refusal().apply(name)),
               removal,
-              heir(plan).filter(_ -> removal.node().isMaster()));
+              PlanRemovals.heir(plan.spec(), plan.facts()).filter(_ -> removal.node().isMaster()));
       plan.draft()
           .add(
               RELEASE,
@@ -139,14 +137,6 @@ public final class ServerRemovalFeature implements Feature {
               plan.draft().ids(name),
               action);
     }
-  }
-
-  /** The newest master is the successor in a replacement. */
-  private static Optional<NodeSpec> heir(Planning plan) {
-    return plan.spec().masters().reversed().stream()
-        .filter(master -> plan.facts().hostMatches(master, HostFacts::isProvisioned))
-        .filter(master -> !plan.facts().isLeaving(master))
-        .findFirst();
   }
 
   private static void delete(Planning plan, Permit permit) {

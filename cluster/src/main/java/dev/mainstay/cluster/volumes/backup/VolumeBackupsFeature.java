@@ -2,6 +2,7 @@ package dev.mainstay.cluster.volumes.backup;
 
 import dev.mainstay.cluster.etcd.bucket.Bucket;
 import dev.mainstay.cluster.etcd.bucket.BucketAccess;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
@@ -75,5 +76,10 @@ public final class VolumeBackupsFeature implements Feature {
     } catch (Failure.Failed unusable) {
       return List.of(unusable.asProblem().asWarning());
     }
+  }
+
+  @Override
+  public List<Loss> losses(Hosts hosts, ClusterState cluster, Plan<Action> plan) {
+    return LostBackups.find(hosts, cluster, plan);
   }
 }

@@ -4,7 +4,6 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.autopilot.AutopilotFeature;
 import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
-import dev.mainstay.cluster.nodes.remove.PlanRemovals;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.pipeline.Observation;
@@ -125,9 +124,7 @@ final class FindVolumeSteps {
     return loses(removal)
         && removal.serves()
         && removal.hasNode()
-        && (handling == VolumeHandling.MOVE
-            || (handling == VolumeHandling.DEFAULT
-                && PlanRemovals.hasServer(spec, facts, removal)));
+        && handling != VolumeHandling.ABANDON;
   }
 
   private String nameOf(NodeRemoval removal) {

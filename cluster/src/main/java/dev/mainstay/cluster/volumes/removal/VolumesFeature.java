@@ -103,9 +103,12 @@ public final class VolumesFeature implements Feature {
 
   private static PlanTask task(Section section, BiConsumer<Planning, VolumeSteps> addSteps) {
     return new PlanTask(
-        section,
-        plan ->
-            plan.input().find(VolumeSteps.class).ifPresent(steps -> addSteps.accept(plan, steps)));
+            section,
+            plan ->
+                plan.input()
+                    .find(VolumeSteps.class)
+                    .ifPresent(steps -> addSteps.accept(plan, steps)))
+        .reportedAs(VolumeError.VOLUME_TRANSFER_UNFINISHED);
   }
 
   private static void addInTurn(

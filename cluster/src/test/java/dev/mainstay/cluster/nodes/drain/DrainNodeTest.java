@@ -10,6 +10,8 @@ import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.nodes.gate.AnnouncedLosses;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +45,7 @@ final class DrainNodeTest {
   private final FakeHosts hosts = new FakeHosts();
   private final List<String> reports = new ArrayList<>();
   private final DrainNode drains;
+  private Consumer<NodeSpec> guard = _ -> {};
 
   DrainNodeTest(@TempDir Path directory) {
     Bundle bundle = Fixture.bundle(directory);
@@ -50,7 +54,13 @@ final class DrainNodeTest {
             List.of(FakeHost.of(SPEC, "m1").at(Stage.PROVISIONED, SPEC, bundle).facts()),
             Optional.empty());
     RemoteScripts remote = new RemoteScripts(hosts);
-    drains = new DrainNode(SPEC, remote, new ControlPlane(SPEC, facts, remote), Duration.ZERO);
+    drains =
+        new DrainNode(
+            SPEC,
+            remote,
+            new ControlPlane(SPEC, facts, remote),
+            Duration.ZERO,
+            node -> guard.accept(node));
     nodesAreMarked("true");
   }
 
@@ -251,5 +261,20 @@ final class DrainNodeTest {
   @ValueSource(strings = {"", "pod a db\n", "pod a web-0 example.com/hold\npod a db\n"})
   void podsWithoutAFinalizerGetTheGeneralAdvice(String pods) {
     assertThat(adviceFor(pods)).contains("PodDisruptionBudget").doesNotContain("patch pod db");
+  }
+
+  @Test
+  void noDrainEvictsAPodIfThatLosesUnannouncedData() {
+    observes("ready w1, ready w1");
+    guard =
+        _ ->
+            AnnouncedLosses.NONE.require(
+                List.of(Loss.of("shop/data", "the deleted claim shop/data")));
+
+    assertThatThrownBy(() -> drains.whileDrained(W1, LONG, reports::add, () -> {}))
+        .hasMessageContaining("shop/data");
+    assertThatThrownBy(() -> drains.beforeRemoval(W1, LONG, reports::add))
+        .hasMessageContaining("shop/data");
+    assertThat(calls()).doesNotContain("evict").doesNotContainPattern("\\bdrain");
   }
 }

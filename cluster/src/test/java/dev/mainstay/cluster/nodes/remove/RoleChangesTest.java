@@ -100,7 +100,8 @@ final class RoleChangesTest {
         plan,
         "nodes/drain/m1 hosts/configure/w1 masters/retire/m1 masters/remove/m1 nodes/reset/m1"
             + " nodes/delete/m1 hosts/deliver/m1 workers/join/m1 cluster/addons/description");
-    RemovalAction.Reset reset = (RemovalAction.Reset) Plans.step(plan, "nodes/reset/m1").action();
+    RemovalAction.Reset reset =
+        ((RemovalAction.ResetMaster) Plans.step(plan, "nodes/reset/m1").action()).reset();
     ConfigureHost configure = (ConfigureHost) Plans.step(plan, "hosts/configure/m1").action();
     assertThat(configure.hostsBefore()).isEqualTo(HostFile.sha256(reset.hostsText()));
     assertThat(configure.writtenFiles()).map(HostFile::path).contains("/etc/crictl.yaml");

@@ -10,6 +10,22 @@
 {{- $name := "traefik" }}
 {{ include "account" $name }}
 {{ include "role" (dict "root" . "kind" "ClusterRole" "name" "mainstay:traefik" "account" $name "rules" (include "rules" .)) }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "mainstay:routes-edit"
+  labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true"}
+rules:
+- {apiGroups: [gateway.networking.k8s.io], resources: [httproutes, grpcroutes], verbs: [create, update, patch, delete, deletecollection]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "mainstay:routes-view"
+  labels: {rbac.authorization.k8s.io/aggregate-to-view: "true"}
+rules:
+- {apiGroups: [gateway.networking.k8s.io], resources: [httproutes, grpcroutes], verbs: [get, list, watch]}
 {{- $exposed := .Values.exposed }}
 {{- $balancer := ($exposed).balancer }}
 {{- if not $exposed }}
