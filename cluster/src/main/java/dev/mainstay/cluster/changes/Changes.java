@@ -104,7 +104,7 @@ public final class Changes {
   }
 
   /** The same with the losses that the features declare for its steps. */
-  Changes withLosses(Hosts hosts) throws InterruptedException {
+  public Changes withLosses(Hosts hosts) throws InterruptedException {
     Set<Loss> found = new LinkedHashSet<>();
     for (Feature feature : Features.ALL) {
       found.addAll(feature.losses(hosts, new ClusterState(spec, spec, facts), plan));

@@ -88,6 +88,10 @@ record TaskPlans(ManagedCluster target, KnownAbsent hosts, AppliedSpec applied, 
     StepPolicy policy = new StepPolicy(target.spec(), task.changes());
     Plan<Action> plan =
         policy.check(task.onlyMoves() ? policy.withoutUpgrade(changes.plan()) : changes.plan());
+    if (changes.danger().isPresent()) {
+      // The steps that were left out lose nothing.
+      changes = changes.with(plan).withLosses(hosts);
+    }
     ApplyChanges.refuseLosses(changes, request());
     // A joined spare stays in any case, and another attempt would not repeat the test.
     plan = VerifyFeature.onlyWarning(plan);

@@ -28,9 +28,8 @@ import java.util.stream.Stream;
  *
  * @param saved the volumes that get a last backup
  * @param byServer the losses, by the ID of the server
- * @param isKnown whether the cluster has listed its data
  */
-record DestroyedData(List<Volume> saved, Map<String, List<Loss>> byServer, boolean isKnown) {
+record DestroyedData(List<Volume> saved, Map<String, List<Loss>> byServer) {
   private static final String UNKNOWN = "unknown-data";
 
   /** An unhealthy cluster can be destroyed too, but its data is then unknown. */
@@ -38,7 +37,9 @@ record DestroyedData(List<Volume> saved, Map<String, List<Loss>> byServer, boole
       throws InterruptedException {
     try {
       DestroyedData found = provided.data(inventory, data -> query(data, inventory, backsUp));
-      return found.isKnown() ? found : unknown(inventory, found.byServer());
+      return inventory.state() == Inventory.State.RUNNING
+          ? found
+          : unknown(inventory, found.byServer());
     } catch (Failure _) {
       return unknown(inventory, Map.of());
     }
@@ -73,7 +74,7 @@ record DestroyedData(List<Volume> saved, Map<String, List<Loss>> byServer, boole
     }
     Set<ClaimName> claims = saved.stream().map(Volume::claim).collect(Collectors.toSet());
     data.on(inventory.servers(), _ -> claims).forEach((id, losses) -> add(byServer, id, losses));
-    return new DestroyedData(saved.stream().distinct().toList(), byServer, isRunning);
+    return new DestroyedData(saved.stream().distinct().toList(), byServer);
   }
 
   /** A server has the mark of a removal only after its data was saved or given up. */
@@ -94,7 +95,7 @@ record DestroyedData(List<Volume> saved, Map<String, List<Loss>> byServer, boole
                     true)));
       }
     }
-    return new DestroyedData(List.of(), byServer, false);
+    return new DestroyedData(List.of(), byServer);
   }
 
   private static void add(Map<String, List<Loss>> byServer, String id, List<Loss> losses) {

@@ -19,6 +19,7 @@ import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.file.VolumeBackupKeys;
@@ -35,7 +36,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The steps that precede the first deletion, in turn. If one fails, nothing is deleted.
+ * The steps that precede the first deletion, in turn. If a backup fails, nothing is deleted.
  *
  * <pre>
  * 1. Back up etcd, while the nodes and pods are still as they were.
@@ -64,17 +65,8 @@ record PrepareDestruction(
           "stop the pods, and back up " + ClaimName.join(data.savedClaims()),
           this::backUpVolumes);
     }
-    if (data.isKnown()) {
-      add(
-          steps,
-          "mark",
-          "mark the servers for deletion",
-          (_, _) -> {
-            for (Server server : inventory.servers()) {
-              servers.servers().markAsLeaving(server);
-            }
-            return true;
-          });
+    if (!inventory.servers().isEmpty()) {
+      add(steps, "mark", "mark the servers for deletion", (progress, _) -> mark(servers, progress));
     }
     if (steps.isEmpty() || deletions.isEmpty()) {
       return deletions;
@@ -182,5 +174,19 @@ record PrepareDestruction(
                 .stream()
                 .flatMap(List::stream)
                 .toList());
+  }
+
+  /**
+   * A server without the mark only makes a resumed run ask again, so it must not keep the others.
+   */
+  private boolean mark(ServerSteps servers, Progress progress) throws InterruptedException {
+    for (Server server : inventory.servers()) {
+      try {
+        servers.servers().markAsLeaving(server);
+      } catch (Failure failed) {
+        progress.warn("the server " + server.name() + " was not marked: " + failed.what());
+      }
+    }
+    return true;
   }
 }
