@@ -38,6 +38,7 @@ import dev.mainstay.cluster.stored.StoredFeature;
 import dev.mainstay.cluster.upkeep.UpkeepFeature;
 import dev.mainstay.cluster.verify.VerifyFeature;
 import dev.mainstay.cluster.volumes.backup.VolumeBackupsFeature;
+import dev.mainstay.cluster.volumes.disks.VolumeCleanupFeature;
 import dev.mainstay.cluster.volumes.removal.VolumesFeature;
 import dev.mainstay.model.ClusterSpec;
 import java.util.Comparator;
@@ -72,6 +73,7 @@ public final class Features {
           new CloudFeature(),
           new BackupsFeature(),
           new VolumeBackupsFeature(),
+          new VolumeCleanupFeature(),
           new UpkeepFeature(),
           new OutcomesFeature(),
           new VerifyFeature(),

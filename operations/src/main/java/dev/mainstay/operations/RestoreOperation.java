@@ -1,5 +1,8 @@
 package dev.mainstay.operations;
 
+import dev.mainstay.model.BuiltInAddon;
+import dev.mainstay.operations.volumes.VolumeOperation;
+
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.ApplyChanges;
@@ -123,6 +126,10 @@ public final class RestoreOperation implements Operation {
         runner.approveRemainingPlans();
       }
       new ApplyOperation(cluster, REJOIN).run(runner);
+    }
+    if (runner.result().exitCode() == 0 && cluster.spec().has(BuiltInAddon.LOCAL_STORAGE)) {
+      runner.approveRemainingPlans();
+      VolumeOperation.follow(cluster).run(runner);
     }
     return runner.result();
   }
@@ -277,6 +284,9 @@ public final class RestoreOperation implements Operation {
               planned.at().map(at -> " from " + at).orElse(""),
               planned.revision(),
               planned.now() == 0 ? "unknown" : String.valueOf(planned.now())));
+    }
+    if (cluster.spec().has(BuiltInAddon.LOCAL_STORAGE)) {
+      notes.add(Message.from("The volumes keep their current data. Afterwards, Mainstay binds each claim to its newest data, and names those that differ from the backup."));
     }
     if (planned.replacesEncryptionKeys() && !planned.endsOnly()) {
       notes.add(

@@ -11,7 +11,7 @@ public final class VolumesText {
 
   public static Message table(VolumeList list) {
     Table table = new Table("CLAIM", "NODE", "SIZE", "POLICY", "LAST BACKUP");
-    StringBuilder copies = new StringBuilder();
+    Table copies = new Table("UNUSED COPY OF", "ID", "NODE", "SIZE", "ORIGIN");
     for (VolumeList.Entry volume : list.volumes()) {
       table.row(
           volume.claim(),
@@ -22,19 +22,12 @@ public final class VolumesText {
               .lastBackup()
               .map(backup -> backup.time().toString())
               .orElse(volume.backups().equals("off") ? "off" : "none"));
-      volume
-          .copies()
-          .forEach(copy ->
-              copies
-                  .append("\n")
-                  .append(volume.claim())
-                  .append(" has an unused copy in ")
-                  .append(copy));
+      volume.copies().forEach(copy -> copies.row(volume.claim(), copy.id(), copy.node(), copy.bytes().map(Sizes::text).orElse("-"), copy.origin() + " at " + copy.time()));
     }
     return ProblemText.below(
         list.volumes().isEmpty()
             ? "The add-on local-storage has no volumes."
-            : table.toString().stripTrailing() + copies,
+            : table.toString().stripTrailing() + (list.volumes().stream().allMatch(volume -> volume.copies().isEmpty()) ? "" : "\n\n" + copies.toString().stripTrailing()),
         list.problems());
   }
 

@@ -27,6 +27,8 @@ public record HostService(String name, String purpose, boolean hasTimer) {
   public static final HostService FIREWALL = new HostService("firewall", "the firewall", false);
   public static final HostService VOLUME_BACKUP =
       new HostService("volume-backup", "volume backups", true);
+  public static final HostService VOLUME_CLEANUP =
+      new HostService("volume-cleanup", "the cleanup of deleted volumes", true);
   public static final HostService ACME =
       new HostService("acme", "the certificates of the ingress", true);
   public static final List<HostService> ALL =
@@ -40,6 +42,7 @@ public record HostService(String name, String purpose, boolean hasTimer) {
           SHUTDOWN,
           FIREWALL,
           VOLUME_BACKUP,
+          VOLUME_CLEANUP,
           ACME);
 
   /**

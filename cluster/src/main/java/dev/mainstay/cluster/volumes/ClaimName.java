@@ -17,7 +17,8 @@ import tools.jackson.databind.JsonNode;
 /** A PersistentVolumeClaim, which users write as {@code NAMESPACE/NAME}. */
 public record ClaimName(String namespace, String name) {
   private static final Pattern FORM =
-      Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?/[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
+      Pattern.compile(
+          "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?/(?!.*([.-][.]|[.]-))[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
 
   /** Throws {@link Failure.Usage} if {@code text} is not such a name. */
   public static ClaimName parse(String text) {

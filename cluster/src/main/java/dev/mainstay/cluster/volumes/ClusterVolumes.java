@@ -12,9 +12,11 @@ import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,7 +34,8 @@ public record ClusterVolumes(
     List<Transfer> transfers,
     List<JsonNode> objects,
     Map<ClaimName, JsonNode> claims,
-    Map<String, JsonNode> classes) {
+    Map<String, JsonNode> classes,
+    Set<String> nodes) {
   /** Throws {@link Failure.Failed} if no master responds. */
   public static ClusterVolumes query(ApiLists api) {
     List<List<JsonNode>> lists =
@@ -79,7 +82,7 @@ public record ClusterVolumes(
                         classes.getOrDefault(volume.storageClass(), none)),
                     BackupState.of(volume, nodes.getOrDefault(volume.node(), none))))
             .toList();
-    return new ClusterVolumes(bound, transfers, objects, claims, classes);
+    return new ClusterVolumes(bound, transfers, objects, claims, classes, nodes.keySet());
   }
 
   private static Map<String, JsonNode> byName(List<JsonNode> objects) {
@@ -122,11 +125,74 @@ public record ClusterVolumes(
         .findFirst();
   }
 
-  /** The finished transfers of {@code claim} whose old directories still exist, oldest first. */
-  public List<Transfer> copies(ClaimName claim) {
+  /** The finished transfer whose record lists that directory as unused. */
+  public Optional<Transfer> finishedWith(String node, String path) {
     return transfers.stream()
-        .filter(transfer -> transfer.hasFinished() && transfer.claims().contains(claim))
+        .filter(one ->
+            one.hasFinished() && one.source().equals(node) && one.oldDirectories().contains(path))
+        .findFirst();
+  }
+
+  /** All volumes of the add-on, including those without a claim. */
+  public List<LocalVolume> local() {
+    return objects.stream().flatMap(object -> LocalVolume.of(object).stream()).toList();
+  }
+
+  /** The volume that waits for a claim of that name. */
+  public Optional<LocalVolume> reserved(ClaimName claim) {
+    return objects.stream()
+        .map(LocalVolume::new)
+        .filter(one -> one.claimUid().isEmpty() && ClaimName.of(one).equals(claim))
+        .findFirst();
+  }
+
+  /** Whether {@code name} exists, belongs to the add-on, and is pending or has lost its volume. */
+  public boolean lacksVolume(ClaimName name) {
+    JsonNode claim = claims.getOrDefault(name, MissingNode.getInstance());
+    return Fields.text(storageClass(Fields.text(claim, "/spec/storageClassName")), "/provisioner")
+            .equals(LocalVolume.PROVISIONER)
+        && object(Fields.text(claim, "/spec/volumeName")).isEmpty();
+  }
+
+  /**
+   * The volume that a restore into {@code claim} replaces, or a new one without a place. Throws
+   * {@link Failure.Usage} if the claim has a volume of another kind.
+   */
+  public JsonNode volumeFor(ClaimName claim, PersistentVolumes.Properties earlier) {
+    if (claims.containsKey(claim) && !lacksVolume(claim)) {
+      return require(claim).local().object();
+    }
+    return reserved(claim)
+        .map(one -> LocalVolume.of(one.object()).orElseGet(() -> require(claim).local()).object())
+        .orElseGet(() -> PersistentVolumes.forClaim(claim, this, earlier));
+  }
+
+  /** A missing node if it does not exist. */
+  public JsonNode storageClass(String name) {
+    return classes.getOrDefault(name, MissingNode.getInstance());
+  }
+
+  /** The directories of the add-on's volumes and of all transfers. */
+  public List<String> paths() {
+    return Stream.concat(
+            local().stream().map(LocalVolume::path),
+            transfers.stream()
+                .flatMap(one ->
+                    Stream.concat(one.oldDirectories().stream(), one.newDirectories().stream())))
         .toList();
+  }
+
+  /** Each {@code NODE:PATH} that any PersistentVolume or an unfinished transfer needs. */
+  public Set<String> places() {
+    Set<String> places = new HashSet<>();
+    objects.stream()
+        .map(LocalVolume::new)
+        .forEach(one -> places.add(one.node() + ":" + one.path()));
+    for (Transfer transfer : transfers.stream().filter(one -> !one.hasFinished()).toList()) {
+      transfer.oldDirectories().forEach(path -> places.add(transfer.source() + ":" + path));
+      transfer.newDirectories().forEach(path -> places.add(transfer.target() + ":" + path));
+    }
+    return places;
   }
 
   /**

@@ -2,11 +2,16 @@ package dev.mainstay.cluster.volumes;
 
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.FanOut;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -21,12 +26,25 @@ public record Disk(String machine, String rsync, long room, List<Directory> dire
   /** The kubelet's default threshold for the file system of images. */
   private static final double RESERVE = 0.15;
 
+  /** How long it may take to add up the files of a node. */
+  public static final Duration WHOLE = Duration.ofMinutes(30);
+
   /** {@code identity} is empty if the directory is missing. */
   public record Directory(long bytes, String identity) {}
 
   /** Throws a {@link Failure} if the node cannot be inspected. */
   public static Disk query(
       RemoteScripts remote, NodeSpec node, String parent, List<String> directories)
+      throws InterruptedException {
+    return query(remote, node, parent, directories, WHOLE);
+  }
+
+  private static Disk query(
+      RemoteScripts remote,
+      NodeSpec node,
+      String parent,
+      List<String> directories,
+      Duration deadline)
       throws InterruptedException {
     Map<String, List<String>> lines =
         KeyedLines.parse(
@@ -35,7 +53,7 @@ public record Disk(String machine, String rsync, long room, List<Directory> dire
                 "measuring volumes",
                 "volumes/inspect",
                 Stream.concat(Stream.of(parent), directories.stream()).toList(),
-                Duration.ofMinutes(30)));
+                deadline));
     Function<String, String> value = key -> lines.getOrDefault(key, List.of("")).getFirst();
     long[] space =
         Stream.of(value.apply("space").split(" ", -1)).mapToLong(Long::parseLong).toArray();
@@ -54,6 +72,38 @@ public record Disk(String machine, String rsync, long room, List<Directory> dire
   public static Disk query(RemoteScripts remote, NodeSpec node, List<String> directories)
       throws InterruptedException {
     return query(remote, node, "/", directories);
+  }
+
+  /** The bytes in the directory of each of {@code items} whose node responds in time. */
+  public static <T> Map<T, Long> measure(
+      VolumeContext context,
+      List<T> items,
+      Function<T, String> node,
+      Function<T, String> path,
+      Duration deadline)
+      throws InterruptedException {
+    Map<T, Long> sizes = new HashMap<>();
+    FanOut.map(
+            items.stream().collect(Collectors.groupingBy(node)).values(),
+            ofNode -> {
+              try {
+                Iterator<Directory> measured =
+                    query(
+                            context.remote(),
+                            context.require(node.apply(ofNode.getFirst())),
+                            "/",
+                            ofNode.stream().map(path).toList(),
+                            deadline)
+                        .directories()
+                        .iterator();
+                return ofNode.stream()
+                    .collect(Collectors.toMap(item -> item, _ -> measured.next().bytes()));
+              } catch (Failure unknown) {
+                return Map.<T, Long>of();
+              }
+            })
+        .forEach(sizes::putAll);
+    return sizes;
   }
 
   public long bytes() {

@@ -4,12 +4,13 @@ import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.volumes.Backup;
 import dev.mainstay.controller.volumes.LocalVolume;
-import dev.mainstay.controller.volumes.Snapshot;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the PersistentVolumes that Mainstay creates. Pure. */
@@ -17,7 +18,36 @@ public final class PersistentVolumes {
   /** A moved or restored volume keeps its last backup here, until its new node has made one. */
   static final String LAST_BACKUP = "mainstay.dev/last-backup";
 
+  private static final String POLICY = "persistentVolumeReclaimPolicy";
+
+  /** What a backup or a directory remembers of its volume. {@code reclaimPolicy} may be empty. */
+  public record Properties(
+      String storageClass, String capacity, List<String> accessModes, String reclaimPolicy) {}
+
   private PersistentVolumes() {}
+
+  public static String reclaimPolicy(LocalVolume volume) {
+    return volume.object().path("spec").path(POLICY).asString("Retain");
+  }
+
+  public static ObjectNode withReclaimPolicy(JsonNode volume, String policy) {
+    ObjectNode copy = (ObjectNode) volume.deepCopy();
+    copy.withObject("/spec").put(POLICY, policy);
+    return copy;
+  }
+
+  /** Empty for a volume that does not exist in the API. */
+  public static Optional<Instant> created(LocalVolume volume) {
+    return Optional.of(Fields.text(volume.object(), "/metadata/creationTimestamp"))
+        .filter(text -> !text.isEmpty())
+        .map(Instant::parse);
+  }
+
+  /** Whether the kubelet would create a missing directory, and start a pod without its data. */
+  public static boolean startsEmpty(LocalVolume volume) {
+    return volume.object().path("spec").has("hostPath")
+        && !Fields.text(volume.object(), "/spec/hostPath/type").equals("Directory");
+  }
 
   /** {@code volume} without the fields that the API server sets. */
   static ObjectNode withoutState(JsonNode volume) {
@@ -68,13 +98,16 @@ public final class PersistentVolumes {
   }
 
   /**
-   * A volume without a place, for a claim that has none.
-   *
-   * @param claim a missing node if it does not exist yet; the volume is then reserved for its name
-   * @param backup has the properties of the volume that was backed up
+   * A volume without a place, for a claim that has none. If the claim does not exist yet, the
+   * volume is reserved for its name.
    */
-  public static JsonNode forClaim(
-      ClaimName name, JsonNode claim, Snapshot backup, String reclaimPolicy) {
+  public static JsonNode forClaim(ClaimName name, ClusterVolumes all, Properties earlier) {
+    JsonNode claim = all.claims().getOrDefault(name, MissingNode.getInstance());
+    String storageClass = claim.at("/spec/storageClassName").asString(earlier.storageClass());
+    String reclaimPolicy =
+        earlier.reclaimPolicy().isEmpty()
+            ? all.storageClass(storageClass).path("reclaimPolicy").asString("Retain")
+            : earlier.reclaimPolicy();
     ObjectNode volume = JsonMapper.shared().createObjectNode();
     String lost = Fields.text(claim, "/spec/volumeName");
     volume
@@ -83,16 +116,9 @@ public final class PersistentVolumes {
         .putObject("annotations")
         .put(LocalVolume.PROVISIONED_BY, LocalVolume.PROVISIONER);
     ObjectNode spec =
-        volume
-            .putObject("spec")
-            .put("persistentVolumeReclaimPolicy", reclaimPolicy)
-            .put(
-                "storageClassName",
-                claim.at("/spec/storageClassName").asString(backup.tag(Snapshot.STORAGE_CLASS)));
+        volume.putObject("spec").put(POLICY, reclaimPolicy).put("storageClassName", storageClass);
     spec.putObject("capacity")
-        .put(
-            "storage",
-            claim.at("/spec/resources/requests/storage").asString(backup.tag(Snapshot.CAPACITY)));
+        .put("storage", claim.at("/spec/resources/requests/storage").asString(earlier.capacity()));
     ObjectNode reference =
         spec.putObject("claimRef")
             .put("apiVersion", "v1")
@@ -100,8 +126,7 @@ public final class PersistentVolumes {
             .put("namespace", name.namespace())
             .put("name", name.name());
     if (claim.isMissingNode()) {
-      Stream.of(backup.tag(Snapshot.ACCESS_MODES).split("[+]", -1))
-          .forEach(spec.putArray("accessModes")::add);
+      earlier.accessModes().forEach(spec.putArray("accessModes")::add);
     } else {
       reference.set("uid", claim.at("/metadata/uid"));
       spec.set("accessModes", claim.at("/spec/accessModes"));

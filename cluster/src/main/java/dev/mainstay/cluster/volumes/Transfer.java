@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.controller.volumes.Backup;
 import dev.mainstay.controller.volumes.LocalVolume;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -59,7 +60,14 @@ public record Transfer(
     /** A restore after the loss of the source. */
     RECOVERY,
     /** The source is lost, and the claims are deleted. */
-    DISCARD;
+    DISCARD,
+    /** The volumes are recreated for the directories that already have the newest data. */
+    FOLLOW;
+
+    /** Whether an apply resumes it. */
+    public boolean isAutomatic() {
+      return followsLoss() || this == FOLLOW;
+    }
 
     public boolean followsLoss() {
       return this == RECOVERY || this == DISCARD;
@@ -94,6 +102,19 @@ public record Transfer(
    * @param directory the new one
    */
   public record Item(JsonNode volume, String identity, String directory, Optional<Origin> origin) {
+    /** Gives the claim of {@code volume} a directory that exists. */
+    public static Item of(JsonNode volume, String directory) {
+      return new Item(volume, "", directory, Optional.empty());
+    }
+
+    public Item with(JsonNode other) {
+      return new Item(other, identity, directory, origin);
+    }
+
+    public boolean createsClaim() {
+      return origin.filter(Origin::createsClaim).isPresent();
+    }
+
     public LocalVolume old() {
       return new LocalVolume(volume);
     }
@@ -119,7 +140,7 @@ public record Transfer(
   /** A new transfer. Its new directories are in {@code parent}. */
   public static Transfer of(
       Kind kind, String target, String parent, List<Item> items, Instant now) {
-    String id = UUID.randomUUID().toString().substring(0, 8);
+    String id = newId();
     List<Item> placed =
         items.stream()
             .map(item ->
@@ -138,6 +159,30 @@ public record Transfer(
         target,
         false,
         placed);
+  }
+
+  /** A new transfer whose items name directories that exist on {@code target}. */
+  public static Transfer toExisting(Kind kind, String target, List<Item> items, Instant now) {
+    return new Transfer(
+        newId(),
+        now.getEpochSecond(),
+        kind,
+        Stage.COPYING,
+        items.getFirst().old().node(),
+        target,
+        false,
+        items.stream()
+            .map(item -> item.with(PersistentVolumes.withoutState(item.volume())))
+            .toList());
+  }
+
+  private static String newId() {
+    return UUID.randomUUID().toString().substring(0, 8);
+  }
+
+  /** The short ID by which users name a directory. */
+  public static String copyId(String node, String path) {
+    return HostFile.sha256(node + ":" + path).substring(0, 8);
   }
 
   private static String directoryName(LocalVolume volume) {
@@ -197,19 +242,35 @@ public record Transfer(
     return new Transfer(id, started, kind, stage, source, target, awaits, items);
   }
 
-  /** The same record for the way back, from {@code current} to the old directories. */
-  public Transfer reversed(Kind other, Function<Item, JsonNode> current) {
-    List<Item> back =
-        items.stream()
-            .map(item ->
-                new Item(
-                    PersistentVolumes.withoutState(current.apply(item)),
-                    "",
-                    item.old().path(),
-                    Optional.empty()))
-            .toList();
+  public Transfer with(List<Item> others) {
+    return new Transfer(id, started, kind, stage, source, target, awaitsPod, others);
+  }
+
+  public Transfer only(Predicate<Item> isWanted) {
+    return with(items.stream().filter(isWanted).toList());
+  }
+
+  /** The same record for the way back, from the new directories to the old ones. */
+  public Transfer reversed() {
     return new Transfer(
-        id, started, other, Stage.COPYING, back.getFirst().old().node(), source, awaitsPod, back);
+        id,
+        started,
+        Kind.UNDO,
+        Stage.COPYING,
+        target,
+        source,
+        false,
+        items.stream().map(item -> Item.of(next(item), item.old().path())).toList());
+  }
+
+  /** Whether the new directories had their data before this transfer. */
+  public boolean usesCopies() {
+    return kind != Kind.MOVE && items.stream().allMatch(item -> item.origin().isEmpty());
+  }
+
+  /** The new PersistentVolumes. */
+  public List<LocalVolume> newVolumes() {
+    return items.stream().map(item -> new LocalVolume(next(item))).toList();
   }
 
   /** The new PersistentVolume of {@code item}. */
@@ -225,6 +286,13 @@ public record Transfer(
     return items.stream().map(item -> item.old().path()).filter(path -> !path.isEmpty()).toList();
   }
 
+  /** The old directories that the claims no longer use afterwards. */
+  public List<String> replacedDirectories() {
+    return oldDirectories().stream()
+        .filter(path -> !source.equals(target) || !newDirectories().contains(path))
+        .toList();
+  }
+
   public List<String> newDirectories() {
     return items.stream().map(Item::directory).toList();
   }
@@ -232,6 +300,11 @@ public record Transfer(
   /** Whether the claims no longer depend on this transfer. */
   public boolean hasFinished() {
     return stage.compareTo(Stage.KEPT) >= 0;
+  }
+
+  /** Whether it is a move that has only its old directories left to delete. */
+  public boolean isLeftByMove() {
+    return kind == Kind.MOVE && stage == Stage.LEFTOVER;
   }
 
   /** Whether it is unfinished, and needs {@code node}. */
@@ -243,7 +316,7 @@ public record Transfer(
   public String describe() {
     return (hasFinished()
             ? (stage == Stage.KEPT ? "the kept" : "an unused") + " copy of "
-            : "the unfinished " + kind.word() + " of ")
+            : "the unfinished " + noun() + " of ")
         + ClaimName.join(claims());
   }
 
@@ -253,29 +326,42 @@ public record Transfer(
     String resume =
         switch (kind) {
           case MOVE -> "volumes move " + claim + " --to " + VolumeContext.shortName(spec, target);
-          case RESTORE ->
-              items
-                  .getFirst()
-                  .origin()
-                  .map(Origin::claim)
-                  .filter(from -> !from.equals(claim))
-                  .map(from -> "volumes restore " + from + " --as " + claim)
-                  .orElse("volumes restore " + claim);
+          case RESTORE -> restoreCommand(spec);
           case UNDO -> "volumes undo " + claim;
-          case RECOVERY, DISCARD -> "apply";
+          case RECOVERY, DISCARD, FOLLOW -> "apply";
         };
     return Problem.warning(
         VolumeError.VOLUME_TRANSFER_UNFINISHED,
         ClaimName.join(claims()),
         "its "
-            + kind.word()
+            + noun()
             + " is unfinished"
             + (stage == Stage.SWITCHING ? ", so its pods may be unable to start" : ""),
-        kind == Kind.UNDO
+        kind == Kind.UNDO || kind == Kind.FOLLOW
             ? Message.of("Unless that run is still active, run %s to finish it.", mainstay(resume))
             : Message.of(
                 "Unless that run is still active, run %s to finish it, or %s to go back.",
                 mainstay(resume), mainstay("volumes undo " + claim)));
+  }
+
+  private String noun() {
+    return kind == Kind.FOLLOW ? "repair" : kind.word();
+  }
+
+  private String restoreCommand(ClusterSpec spec) {
+    Item item = items.getFirst();
+    return "volumes restore "
+        + item.origin()
+            .map(origin ->
+                origin.claim()
+                    + " --backup "
+                    + origin.backup().shortId()
+                    + " --to "
+                    + VolumeContext.shortName(spec, target)
+                    + (origin.claim().equals(item.claim().toString())
+                        ? ""
+                        : " --as " + item.claim()))
+            .orElseGet(() -> item.claim() + " --copy " + copyId(target, item.directory()));
   }
 
   /** Refuses another change of its claims or its nodes. */

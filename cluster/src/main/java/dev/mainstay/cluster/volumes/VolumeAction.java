@@ -9,8 +9,13 @@ import java.util.List;
 public interface VolumeAction extends RunnableAction {
   void run(VolumeContext context, Progress progress) throws InterruptedException;
 
-  /** The claims that no longer depend on their node after this step. */
+  /** The claims that it changes. */
   List<ClaimName> claims();
+
+  /** The claims that no longer depend on their node after this step. */
+  default List<ClaimName> saved() {
+    return List.of();
+  }
 
   @Override
   default boolean run(StepContext context, Progress progress) throws InterruptedException {

@@ -25,6 +25,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Mutable: the API and the nodes, for a plan or a step that concerns volumes. */
@@ -91,12 +93,17 @@ public final class VolumeContext {
     return remote;
   }
 
+
   /** The master that gets changes. */
   public NodeSpec master() {
     return masters.getFirst();
   }
 
-  public Instant now() {
+  
+  public List<NodeSpec> masters() { return List.copyOf(masters); }
+
+public Instant now() {
+
     return clock.instant();
   }
 
@@ -159,6 +166,34 @@ public final class VolumeContext {
 
   public void forget(Transfer transfer) throws InterruptedException {
     change(List.of(transfer.delete()), 404);
+  }
+
+  /** Removes these directories of {@code node} from the records of finished transfers. */
+  public void forgetCopies(String node, List<String> paths) throws InterruptedException {
+    for (Transfer transfer : Transfer.parse(lists().items(Transfer.LIST))) {
+      if (transfer.hasFinished() && transfer.source().equals(node)) {
+        forget(transfer, item -> paths.contains(item.old().path()));
+      }
+    }
+  }
+
+  /** Removes some items from a record, and deletes the record with its last one. */
+  public void forget(Transfer transfer, Predicate<Transfer.Item> isObsolete)
+      throws InterruptedException {
+    Transfer rest = transfer.only(isObsolete.negate());
+    if (rest.items().isEmpty()) {
+      forget(transfer);
+    } else if (!rest.equals(transfer)) {
+      save(rest);
+    }
+  }
+
+  /** The Nodes that have a machine. */
+  public List<String> nodeNames() {
+    return Stream.concat(leaving.stream(), spec.nodes().stream())
+        .map(node -> spec.kubernetesName(node).value())
+        .distinct()
+        .toList();
   }
 
   /** The directory in which the provisioner creates volumes. */

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.volumes;
 
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Disruption;
@@ -15,13 +16,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The plan of one command of {@code mainstay volumes}. Its steps run one at a time.
  *
  * @param notes have the sizes, which change too often to be part of what a person approves
+ * @param losses the data that the plan replaces, although the command does not say so
  */
-public record VolumePlan(Plan<Action> plan, List<Message> notes) {
+public record VolumePlan(Plan<Action> plan, List<Message> notes, List<Loss> losses) {
+  public VolumePlan with(List<Message> moreNotes, List<Loss> lost) {
+    return new VolumePlan(plan, Stream.concat(notes.stream(), moreNotes.stream()).toList(), lost);
+  }
+
   /** One step. {@code note} may be empty. */
   public record Part(
       String node, String what, String note, Disruption disrupts, VolumeAction action) {}
@@ -31,7 +38,13 @@ public record VolumePlan(Plan<Action> plan, List<Message> notes) {
     List<Step<Action>> steps = new ArrayList<>();
     Map<String, Integer> counts = new HashMap<>();
     for (Part part : parts) {
-      String id = phase + "/" + part.action().claims().getFirst();
+      String id =
+          phase
+              + "/"
+              + part.action().claims().stream()
+                  .findFirst()
+                  .map(ClaimName::toString)
+                  .orElse("provisioner");
       int number = counts.merge(id, 1, Integer::sum);
       steps.add(
           new Step<>(
@@ -51,7 +64,8 @@ public record VolumePlan(Plan<Action> plan, List<Message> notes) {
         new Plan<>(
             List.of(
                 new Phase<>(phase, title, inTurn(phase, parts, VolumeReason.VOLUME_CHANGE_ASKED)))),
-        parts.stream().map(Part::note).filter(note -> !note.isEmpty()).map(Message::from).toList());
+        parts.stream().map(Part::note).filter(note -> !note.isEmpty()).map(Message::from).toList(),
+        List.of());
   }
 
   public Map<Step<Action>, StepResult> run(

@@ -1,11 +1,12 @@
 # What features do on a host when other features change its state.
-# Needs: control-plane failover/remove ingress/remove network/virtualip/remove units volumes/backup/remove
+# Needs: control-plane failover/remove ingress/remove network/virtualip/remove units volumes/backup/remove volumes/disks/remove
 before_api_server_stops() { hand_over_virtual_ip; }
 before_reset() {
   remove_virtual_ip
   remove_acme
   remove_failover
   remove_volume_tools
+  remove_volume_cleanup
 }
 # keepalived announces the virtual IP with ARP, which the firewall rules of a drill do not drop.
 after_network_is_cut() { [ ! -d /run/mainstay-virtual-ip ] || stop_units mainstay-virtual-ip.service; }

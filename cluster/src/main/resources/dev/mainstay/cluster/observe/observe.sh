@@ -233,7 +233,7 @@ for file in "${paths[@]}"; do [ ! -f "$file" ] || regular+=("$file"); done
 say_digests file "${regular[@]}"
 stat -L -c 'mode %a %n' "${paths[@]}" 2>/dev/null
 units=$(systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-{proxy,apiserver-watch,etcd-watch}.service \
-  mainstay-{etcd-backup,renewal,defrag,metrics,volume-backup,acme}.timer \
+  mainstay-{etcd-backup,renewal,defrag,metrics,volume-backup,volume-cleanup,acme}.timer \
   mainstay-{mtu,repair,virtual-ip,api-failover,node-failover,shutdown,firewall}.service \
   systemd-networkd.service NetworkManager.service) ||
   [ ! -d /run/systemd/system ] || die "systemd does not report the state of its units"

@@ -10,8 +10,17 @@ wait_for_earlier_copy() {
 # Prints what tells the directory $1 from an empty one that was created in its place; nothing if it is missing.
 identify() { [ ! -d "$1" ] || stat -L -c %i-%W "$1"; }
 
-# Prints a mount of the directory $1 or of a part of it. Its name contains that of its PersistentVolume, so it is unique.
-find_mount() { grep -hsF -m 1 -e "/${1##*/} " -e "/${1##*/}/" /proc/[0-9]*/mountinfo | head -n 1; }
+# Prints a container's mount of the directory $1 or of a part of it. Its name contains that of its PersistentVolume, so it is unique.
+# The kubelet's own mount does not count, because a container that sees the whole host can keep a copy of it forever.
+find_mount() {
+  grep -hsF -e "/${1##*/} " -e "/${1##*/}/" /proc/[0-9]*/mountinfo | grep -vF -m 1 /kubernetes.io~local-volume/ || true
+}
+
+# An older backup of etcd has the provisioner's volume, whose directory the kubelet would create empty. A file prevents that.
+leave_placeholder() {
+  [[ ${1##*/} = pvc-* && ! $1 =~ [.][0-9a-f]{8}$ && -d ${1%/*} ]] || return 0
+  echo "This volume has another directory now. Run mainstay volumes list." > "$1" || [ -f "$1" ]
+}
 
 # The deletion of a file can wait for the disk, so many run at once. The last command deletes the rest, and reports any failure.
 delete_tree() {

@@ -24,7 +24,10 @@ public final class VolumesJson {
       String backups,
       Optional<Backup> lastBackup,
       String transfer,
-      List<String> copies) {}
+      List<String> copies, List<Copy> copyDetails) {}
+
+  /** See {@link VolumeList.CopyInfo}. */
+  public record Copy(String id, String node, String path, String kind, String origin, String time, Optional<Long> bytes) {}
 
   /** The output of {@code volumes backup} and {@code volumes backups}. */
   public record Backups(List<Backup> backups, List<ProblemJson> problems) {}
@@ -46,7 +49,8 @@ public final class VolumesJson {
                     one.backups(),
                     one.lastBackup().map(VolumesJson::of),
                     one.transfer(),
-                    one.copies()))
+                    one.copies().stream().map(copy -> copy.node() + ":" + copy.path()).toList(),
+ one.copies().stream().map(copy -> new Copy(copy.id(), copy.node(), copy.path(), copy.kind(), copy.origin(), copy.time().toString(), copy.bytes())).toList()))
             .toList(),
         ProblemJson.of(list.problems()));
   }

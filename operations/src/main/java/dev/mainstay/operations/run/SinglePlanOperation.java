@@ -1,5 +1,7 @@
 package dev.mainstay.operations.run;
 
+import dev.mainstay.cluster.nodes.gate.Consent;
+
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.ssh.Hosts;
 import java.util.Set;
@@ -30,11 +32,18 @@ public abstract class SinglePlanOperation implements Operation {
   public final RunResult run(Approval approval, RunObserver observer, StopSignal stop)
       throws InterruptedException {
     PlanRunner runner = new PlanRunner(cluster, approval, observer, stop);
-    runner.run(
-        command,
-        Set.of(),
-        hosts -> LockedPlan.take(cluster, hosts, () -> prepare(cluster, hosts), needsMajority()));
+    run(runner);
     return runner.result();
+  }
+
+  /** Runs the plan as a part of a larger operation. */
+  public final void run(PlanRunner runner) throws InterruptedException {
+    runner.run(command, Set.of(), hosts -> LockedPlan.take(cluster, hosts, () -> prepare(cluster, hosts, runner.consent()), needsMajority()));
+  }
+
+  /** The same for a run. Override it if a plan needs more than its approval. */
+  protected PreparedPlan prepare(ManagedCluster cluster, Hosts hosts, Consent.Level consent) throws InterruptedException {
+    return prepare(cluster, hosts);
   }
 
   /** Whether a majority of the masters must hold the lock. A recovery cannot have one. */

@@ -73,10 +73,10 @@ public record ClusterOperations(Backups backups) implements RunOperations {
               VolumeOperation.DEFAULT_TIMEOUT);
       case VOLUME_RESTORE ->
           VolumeOperation.restore(
-              cluster, request.volumeRestore(), VolumeOperation.DEFAULT_TIMEOUT);
+              cluster, request.volumeRestore(), VolumeOperation.DEFAULT_TIMEOUT, Set.of());
       case VOLUME_UNDO ->
           VolumeOperation.undo(cluster, request.claimName(), VolumeOperation.DEFAULT_TIMEOUT);
-      case VOLUME_DISCARD -> VolumeOperation.discard(cluster, request.claimName());
+      case VOLUME_DISCARD -> VolumeOperation.discard(cluster, request.claimName(), "");
       case BACKUP, VOLUME_BACKUP, DRILL, AUTOPILOT ->
           throw new IllegalStateException(request.kind() + " has no plan");
     };

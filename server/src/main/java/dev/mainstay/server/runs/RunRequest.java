@@ -262,7 +262,7 @@ public record RunRequest(
 
   RestoreRequest volumeRestore() {
     return new RestoreRequest(
-        List.of(claimName()), backup.orElse(""), target.orElse(""), newClaim.map(ClaimName::parse));
+        List.of(claimName()), backup.orElse(""), target.orElse(""), newClaim.map(ClaimName::parse), "");
   }
 
   /** The options as a short phrase; empty if there are none. */

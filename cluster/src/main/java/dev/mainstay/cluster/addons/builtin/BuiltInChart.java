@@ -102,7 +102,12 @@ public record BuiltInChart(Map<String, String> files, String values, String prer
 
   /** A condition in the template would also change the chart of clusters without the feature. */
   static String objects(BuiltInAddon addon, ClusterSpec spec) {
-    String objects = resource(addon.word() + "/objects.yaml");
+    String objects =
+        resource(addon.word() + "/objects.yaml")
+            .replace(
+                "\"@TEARDOWN@\"",
+                JsonMapper.shared()
+                    .writeValueAsString(Scripts.resource("volumes/disks/teardown.sh")));
     if (addon == BuiltInAddon.LOCAL_STORAGE && VolumeBackupKeys.of(spec).isPresent()) {
       return objects + resource("local-storage/backups.yaml");
     }

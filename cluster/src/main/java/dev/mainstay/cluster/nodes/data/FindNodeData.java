@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.nodes.data;
 
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.copies.DiskLosses;
+
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
@@ -45,8 +48,18 @@ public final class FindNodeData {
   private final Map<ApiRequest, List<JsonNode>> lists = new HashMap<>();
   private @Nullable TerminatingClaims terminating;
 
+  private final Optional<DiskLosses> disks;
+
+  /** Uses only the objects in the API. */
   public FindNodeData(RemoteScripts remote, List<NodeSpec> masters) {
     api = new ApiLists(SUBJECT, remote, masters);
+    disks = Optional.empty();
+  }
+
+  /** Also lists the directories on the nodes. Use this before a machine is deleted or leaves. */
+  public FindNodeData(VolumeContext context) {
+    api = new ApiLists(SUBJECT, context.remote(), context.masters());
+    disks = Optional.of(new DiskLosses(context));
   }
 
   /** What is lost if {@code node} leaves; empty if it has no data. */
@@ -80,7 +93,8 @@ public final class FindNodeData {
     for (String namespace : volumes.namespacesOfUnpinned()) {
       found.addAll(volumes.unpinned(namespace, list(namespace, ApiKind.CLAIM, ApiKind.POD)));
     }
-    found.addAll(NodeStorage.ofWorkloads(target, list("", DEPLOYMENT, STATEFUL_SET)));
+    disks.ifPresent(all -> found.addAll(all.on(node.value(), target.shortName())));
+found.addAll(NodeStorage.ofWorkloads(target, list("", DEPLOYMENT, STATEFUL_SET)));
     found.addAll(NodeStorage.ofPods(target, podsOn(node)));
     found.addAll(terminating().on(node));
     // The schemas of all CRDs would be large.

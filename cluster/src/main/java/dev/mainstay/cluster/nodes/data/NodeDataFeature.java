@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.nodes.data;
 
+import java.time.Clock;
+import dev.mainstay.cluster.volumes.VolumeContext;
+
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.observe.NodeRemoval;
@@ -54,9 +57,12 @@ public final class NodeDataFeature implements Feature {
       TerminatingClaims claims = TerminatingClaims.query(remote, masters);
       drained.forEach(node -> losses.addAll(claims.on(spec.kubernetesName(node))));
     }
-    FindNodeData data = new FindNodeData(remote, masters);
+    List<NodeSpec> running = cluster.facts().removals().stream().filter(NodeRemoval::serves).map(NodeRemoval::node).toList();
+    FindNodeData withDisks = new FindNodeData(new VolumeContext(spec, remote, masters, running, Clock.systemUTC()));
     for (NodeRemoval removal : cluster.facts().removals()) {
       if (isListedAndLeaves(cluster, removal, plan)) {
+        // Another machine may already have the name of a dead one.
+        FindNodeData data = removal.serves() ? withDisks : new FindNodeData(remote, masters);
         losses.addAll(data.on(spec.kubernetesName(removal.node()), saved(plan)));
       }
     }
@@ -79,7 +85,7 @@ public final class NodeDataFeature implements Feature {
     return plan.steps().stream()
         .flatMap(step ->
             step.action() instanceof VolumeAction action
-                ? action.claims().stream()
+                ? action.saved().stream()
                 : Stream.empty())
         .collect(Collectors.toSet());
   }

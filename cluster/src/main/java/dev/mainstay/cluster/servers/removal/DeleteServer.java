@@ -1,5 +1,9 @@
 package dev.mainstay.cluster.servers.removal;
 
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.model.BuiltInAddon;
+import dev.mainstay.cluster.volumes.Transfer;
+
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.nodes.gate.Removal;
@@ -57,7 +61,7 @@ record DeleteServer(OwnServers servers, Departure departure, Set<NodeName> named
     }
     ReleaseServer.data(servers, context).refuseUnannounced(departure);
     try {
-      return servers.delete(server);
+      boolean isDeleted = servers.delete(server); forgetCopies(context); return isDeleted;
     } catch (Failure.Failed failure) {
       if (failure.code() != ProviderError.PROVIDER_REFUSED
           || departure.removal().cause() != Removal.Cause.STRAY
@@ -66,6 +70,17 @@ record DeleteServer(OwnServers servers, Departure departure, Set<NodeName> named
       }
       progress.warn("the stray server " + server.name() + " stays, because " + failure.what());
       return false;
+    }
+  }
+
+  private void forgetCopies(StepContext context) throws InterruptedException {
+    if (context.spec().has(BuiltInAddon.LOCAL_STORAGE) && !Labels.isUnfinished(departure.server().orElseThrow())) {
+      VolumeContext volumes = VolumeContext.of(context);
+      for (Transfer transfer : Transfer.parse(volumes.lists().items(Transfer.LIST))) {
+        if (transfer.hasFinished() && context.spec().nodeNameOf(transfer.source()).equals(Optional.of(departure.node()))) {
+          volumes.forget(transfer);
+        }
+      }
     }
   }
 }

@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.servers.removal;
 
+import java.time.Clock;
+import dev.mainstay.cluster.volumes.VolumeContext;
+
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.nodes.data.FindNodeData;
 import dev.mainstay.cluster.nodes.gate.AnnouncedLosses;
@@ -47,7 +50,10 @@ public record ServerData(
    */
   public Map<String, List<Loss>> on(List<Server> servers, Function<Server, Set<ClaimName>> saved)
       throws InterruptedException {
-    FindNodeData nodes = new FindNodeData(remote, masters);
+    return on(new FindNodeData(new VolumeContext(spec, remote, masters, List.of(), Clock.systemUTC())), servers, saved);
+  }
+
+  private Map<String, List<Loss>> on(FindNodeData nodes, List<Server> servers, Function<Server, Set<ClaimName>> saved) throws InterruptedException {
     Iterator<List<Loss>> disks = FanOut.map(servers, this::addedDisks).iterator();
     Map<String, List<Loss>> data = new HashMap<>();
     for (Server server : servers) {
@@ -159,9 +165,10 @@ public record ServerData(
         throw open.get().refusal(spec);
       }
     }
-    List<Loss> added =
+    // The plan has inspected the disks. By now, the node has left the cluster file.
+List<Loss> added =
         new AnnouncedLosses(departure.removal().data())
-            .missing(on(List.of(server), _ -> saved).getOrDefault(server.id(), List.of()));
+            .missing(on(new FindNodeData(remote, masters), List.of(server), _ -> saved).getOrDefault(server.id(), List.of()));
     if (!added.isEmpty()) {
       throw new Failure.Refused(
           ServerError.SERVER_IN_USE,

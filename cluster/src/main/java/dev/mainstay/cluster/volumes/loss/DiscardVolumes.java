@@ -35,6 +35,9 @@ public record DiscardVolumes(Transfer transfer) implements VolumeAction {
   }
 
   @Override
+ public List<ClaimName> saved() { return claims(); }
+
+@Override
   public void run(VolumeContext context, Progress progress) throws InterruptedException {
     if (isUntouched(context)) {
       Optional<String> why = new LostVolumes(context, transfer.source()).whyNotResume(claims());

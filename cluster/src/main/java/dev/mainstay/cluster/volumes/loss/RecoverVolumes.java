@@ -24,9 +24,16 @@ import java.util.Optional;
 /**
  * Restores what {@link ReleaseLostVolumes} has released. It chooses the node only now, after the
  * new nodes have joined.
+ *
+ * @param keepsOld whether the dead machine stays. Its directories may have newer writes, so they
+ *     are recorded as kept copies
  */
-public record RecoverVolumes(List<ClaimName> claims, Duration timeout) implements VolumeAction {
+public record RecoverVolumes(List<ClaimName> claims, Duration timeout, boolean keepsOld)
+    implements VolumeAction {
   @Override
+ public List<ClaimName> saved() { return claims(); }
+
+@Override
   public void run(VolumeContext context, Progress progress) throws InterruptedException {
     Optional<Transfer> open = context.volumes().unfinished(claims.getFirst());
     if (open.isEmpty()) {
@@ -37,6 +44,9 @@ public record RecoverVolumes(List<ClaimName> claims, Duration timeout) implement
       transfer = transfer.to(target(context, transfer, progress));
     }
     new RestoreVolumes(transfer, timeout).run(context, progress);
+    if (!keepsOld) {
+      context.forget(transfer);
+    }
     for (Transfer.Item item : transfer.items()) {
       Backup backup = item.origin().orElseThrow().backup();
       Timeline.add(

@@ -26,6 +26,9 @@ record MoveVolumes(Transfer transfer, AddonSupply tools, Duration timeout) imple
   }
 
   @Override
+ public List<ClaimName> saved() { return claims(); }
+
+@Override
   public void run(VolumeContext context, Progress progress) throws InterruptedException {
     run(context, () -> {}, progress);
   }

@@ -66,8 +66,8 @@ public final class PlanMoves {
       return VolumePlan.of(
           PHASE,
           TITLE,
-          volumes.copies(claim).stream()
-              .filter(copy -> copy.kind() == Transfer.Kind.MOVE)
+          volumes.transfers().stream()
+              .filter(copy -> copy.isLeftByMove() && copy.claims().contains(claim))
               .map(copy -> new DeleteCopy(copy).part(context))
               .toList());
     }
@@ -90,7 +90,9 @@ public final class PlanMoves {
       throws InterruptedException {
     List<VolumePlan.Part> parts = new ArrayList<>();
     for (Transfer transfer : volumes.transfers()) {
-      if (transfer.kind() == Transfer.Kind.MOVE && transfer.source().equals(source)) {
+      if (transfer.kind() == Transfer.Kind.MOVE
+          && transfer.source().equals(source)
+          && (!transfer.hasFinished() || transfer.isLeftByMove())) {
         parts.add(
             transfer.hasFinished() ? new DeleteCopy(transfer).part(context) : resume(transfer));
       }

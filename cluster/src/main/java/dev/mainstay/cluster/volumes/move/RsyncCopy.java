@@ -7,6 +7,7 @@ import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.volumes.Disk;
 import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.disks.Directories;
 import dev.mainstay.cluster.volumes.transfer.Fill;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Wait;
@@ -38,6 +39,7 @@ final class RsyncCopy implements Fill {
   private final NodeSpec source;
   private final NodeSpec target;
   private final AddonSupply tools;
+  private final Directories old;
   private String certificate = "";
 
   RsyncCopy(VolumeContext context, Transfer transfer, AddonSupply tools) {
@@ -46,6 +48,7 @@ final class RsyncCopy implements Fill {
     this.source = context.require(transfer.source());
     this.target = context.require(transfer.target());
     this.tools = tools;
+    this.old = new Directories(context, transfer.source());
   }
 
   @Override
@@ -118,15 +121,7 @@ final class RsyncCopy implements Fill {
 
   @Override
   public boolean isSourceUnused() throws InterruptedException {
-    return remote
-        .read(
-            source,
-            "checking the mounts of a volume",
-            "volumes/unused",
-            transfer.oldDirectories(),
-            StepContext.API_DEADLINE)
-        .strip()
-        .equals("unused");
+    return old.areUnused(transfer.oldDirectories());
   }
 
   @Override

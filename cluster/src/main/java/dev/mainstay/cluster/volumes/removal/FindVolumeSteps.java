@@ -20,13 +20,16 @@ import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.cluster.volumes.VolumePlan;
+import dev.mainstay.cluster.volumes.copies.Inventory;
 import dev.mainstay.cluster.volumes.loss.DiscardVolumes;
 import dev.mainstay.cluster.volumes.loss.LostVolumes;
 import dev.mainstay.cluster.volumes.loss.RecoverVolumes;
 import dev.mainstay.cluster.volumes.loss.ReleaseLostVolumes;
 import dev.mainstay.cluster.volumes.move.PlanMoves;
+import dev.mainstay.cluster.volumes.repair.PlanRepairs;
 import dev.mainstay.controller.volumes.Backup;
 import dev.mainstay.engine.Disruption;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
@@ -51,6 +54,7 @@ import java.util.stream.Stream;
  * 2. Move the volumes of each running node.
  * 3. Follow the annotations of the volumes of each dead node.
  * 4. Resume what an earlier run has begun for a dead node.
+ * 5. Repair the other volumes, unless autopilot makes the plan.
  * </pre>
  */
 final class FindVolumeSteps {
@@ -61,7 +65,7 @@ final class FindVolumeSteps {
   private final VolumeHandling handling;
   private final Duration timeout;
   private final VolumeSteps steps =
-      new VolumeSteps(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+      new VolumeSteps(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
 
   FindVolumeSteps(Observation observation) {
     PlanInput input = observation.input();
@@ -82,9 +86,11 @@ final class FindVolumeSteps {
             .toList();
     if (facts.removals().isEmpty() && replacedByAutopilot.isEmpty()) {
       try {
-        resume(Transfer.parse(context.lists().items(Transfer.LIST)));
+        ClusterVolumes volumes = context.volumes();
+        resume(volumes.transfers());
+        repair(volumes);
       } catch (Failure.Failed unknown) {
-        observation.warn(Queries.unchecked("cluster", "the moves of volumes"));
+        observation.warn(Queries.unchecked("cluster", "the volumes"));
       }
       return steps;
     }
@@ -111,7 +117,36 @@ final class FindVolumeSteps {
             .forEach(group -> release(lost, group, false));
       }
     }
+    repair(volumes);
     return steps;
+  }
+
+  private void repair(ClusterVolumes volumes) throws InterruptedException {
+    if (!spec.has(BuiltInAddon.LOCAL_STORAGE)
+        || spec.get(AutopilotFeature.OWN_CHANGES).isPresent()) {
+      return;
+    }
+    Inventory inventory =
+        Inventory.query(
+            context,
+            volumes,
+            node ->
+                facts.host(node.name()).isPresent()
+                    || facts.removals().stream()
+                        .anyMatch(removal -> removal.serves() && removal.node().equals(node)));
+    Set<ClaimName> leftOut =
+        Stream.of(steps.moves(), steps.releases(), steps.recoveries())
+            .flatMap(List::stream)
+            .flatMap(part -> part.action().claims().stream())
+            .collect(Collectors.toSet());
+    steps
+        .repairs()
+        .addAll(
+            new PlanRepairs(context, inventory, timeout)
+                .forApply(
+                    node ->
+                        facts.removals().stream().anyMatch(removal -> nameOf(removal).equals(node)),
+                    leftOut));
   }
 
   /** A node that is rebuilt or changes its role keeps its machine. */
@@ -141,7 +176,7 @@ final class FindVolumeSteps {
   private void refuseUnfinished(NodeRemoval removal, ClusterVolumes volumes) {
     for (Transfer transfer : volumes.transfers()) {
       boolean isResumed =
-          transfer.kind().followsLoss()
+          transfer.kind().isAutomatic()
               || (transfer.kind() == Transfer.Kind.MOVE
                   && transfer.source().equals(nameOf(removal))
                   && moves(removal));
@@ -270,7 +305,13 @@ final class FindVolumeSteps {
                             .collect(Collectors.joining(" and "))),
                 "",
                 Disruption.NONE,
-                new RecoverVolumes(claims, timeout)));
+                new RecoverVolumes(claims, timeout, keepsServer(node))));
+  }
+
+  private boolean keepsServer(String node) {
+    return facts.removals().stream()
+        .noneMatch(removal ->
+            removal.node().name().value().equals(node) && departure(removal).isPresent());
   }
 
   private void resume(List<Transfer> transfers) {
@@ -294,6 +335,7 @@ final class FindVolumeSteps {
                 transfer.items().stream()
                     .flatMap(item -> item.origin().stream())
                     .map(Transfer.Origin::backup));
+        case FOLLOW -> {}
         case MOVE, RESTORE, UNDO -> {
           if (facts.removals().stream().noneMatch(removal -> transfer.needs(nameOf(removal)))) {
             observation.warn(transfer.unfinished(spec));

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.volumes.removal;
 
 import dev.mainstay.cluster.volumes.VolumePlan;
+import dev.mainstay.cluster.volumes.repair.Repair;
 import java.util.List;
 
 /**
@@ -12,4 +13,5 @@ import java.util.List;
 record VolumeSteps(
     List<VolumePlan.Part> moves,
     List<VolumePlan.Part> releases,
-    List<VolumePlan.Part> recoveries) {}
+    List<VolumePlan.Part> recoveries,
+    List<Repair> repairs) {}

@@ -14,16 +14,22 @@ import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.cluster.volumes.VolumePlan;
 import dev.mainstay.cluster.volumes.VolumeReason;
+import dev.mainstay.cluster.volumes.copies.Inventory;
 import dev.mainstay.cluster.volumes.move.PlanMoves;
+import dev.mainstay.cluster.volumes.repair.Repair;
+import dev.mainstay.cluster.volumes.status.DiskHealth;
 import dev.mainstay.cluster.volumes.status.VolumeHealth;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +38,8 @@ import java.util.stream.Stream;
  */
 public final class VolumesFeature implements Feature {
   private static final String RELEASE = "volumes/release";
+  private static final String REBIND = "volumes/rebind";
+  private static final String REPAIR = "volumes/repair";
   private static final String RECOVER = "volumes/recover";
 
   @Override
@@ -60,6 +68,27 @@ public final class VolumesFeature implements Feature {
   @Override
   public List<PlanTask> tasks() {
     return List.of(
+        task(
+                Section.START,
+                (plan, steps) ->
+                    addInTurn(
+                        plan, REBIND, repairs(steps, true), VolumeReason.VOLUME_DAMAGED, Set.of()))
+            .phase(
+                REBIND,
+                "bind claims to their data",
+                Milestone.VOLUMES_SAVED,
+                Milestone.NEW_HOSTS_PREPARED),
+        // The add-on must first keep the claims from becoming Lost.
+        task(
+                Section.AFTER_ADDONS,
+                (plan, steps) ->
+                    addInTurn(
+                        plan,
+                        REPAIR,
+                        repairs(steps, false),
+                        VolumeReason.VOLUME_DAMAGED,
+                        plan.draft().ids()))
+            .phase(REPAIR, "repair volumes"),
         task(
                 Section.START,
                 (plan, steps) ->
@@ -101,6 +130,13 @@ public final class VolumesFeature implements Feature {
             .phase(RECOVER, "restore the volumes of dead nodes"));
   }
 
+  private static List<VolumePlan.Part> repairs(VolumeSteps steps, boolean areUrgent) {
+    return steps.repairs().stream()
+        .filter(repair -> repair.isUrgent() == areUrgent)
+        .map(Repair::part)
+        .toList();
+  }
+
   private static PlanTask task(Section section, BiConsumer<Planning, VolumeSteps> addSteps) {
     return new PlanTask(
             section,
@@ -139,7 +175,11 @@ public final class VolumesFeature implements Feature {
               List.of(),
               clock);
       try {
-        return new StatusProbe.Findings(new VolumeHealth(context).problems(context.volumes()));
+        Inventory inventory = Inventory.query(context, context.volumes(), node -> cluster.facts().host(node.name()).isPresent());
+        List<Problem> problems =
+            new ArrayList<>(new DiskHealth(context, inventory).problems());
+        problems.addAll(new VolumeHealth(context).problems(inventory.volumes()));
+        return new StatusProbe.Findings(problems);
       } catch (Failure unknown) {
         return new StatusProbe.Findings(List.of(unknown.asProblem().asWarning()));
       }

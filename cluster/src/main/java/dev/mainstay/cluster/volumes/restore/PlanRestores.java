@@ -2,33 +2,38 @@ package dev.mainstay.cluster.volumes.restore;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.ClusterVolumes;
 import dev.mainstay.cluster.volumes.PersistentVolumes;
 import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.cluster.volumes.Volume;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.cluster.volumes.VolumePlan;
 import dev.mainstay.cluster.volumes.backup.BackupHistory;
 import dev.mainstay.cluster.volumes.backup.VolumeBackups;
+import dev.mainstay.cluster.volumes.copies.Copy;
+import dev.mainstay.cluster.volumes.copies.Inventory;
 import dev.mainstay.cluster.volumes.placement.ChooseTarget;
+import dev.mainstay.cluster.volumes.transfer.BindCopies;
+import dev.mainstay.cluster.volumes.transfer.CancelTransfer;
 import dev.mainstay.cluster.volumes.transfer.ClaimPods;
+import dev.mainstay.cluster.volumes.transfer.Rebind;
 import dev.mainstay.controller.volumes.Backup;
 import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.controller.volumes.Snapshot;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.file.VolumeBackupKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
@@ -37,17 +42,21 @@ public final class PlanRestores {
   private final VolumeContext context;
   private final RestoreRequest request;
   private final Duration timeout;
-  private final VolumeBackups backups;
+  private final Inventory inventory;
+  private final RestoreCopies local;
+  private final List<Loss> losses = new ArrayList<>();
   private final ClusterVolumes volumes;
   private final List<Message> notes = new ArrayList<>();
 
   /** {@code timeout} is the limit of each wait for pods. */
-  public PlanRestores(VolumeContext context, RestoreRequest request, Duration timeout) {
+  public PlanRestores(VolumeContext context, RestoreRequest request, Duration timeout)
+      throws InterruptedException {
     this.context = context;
     this.request = request;
     this.timeout = timeout;
-    this.backups = new VolumeBackups(context);
-    this.volumes = context.volumes();
+    this.inventory = Inventory.query(context);
+    this.volumes = inventory.volumes();
+    this.local = new RestoreCopies(context, inventory, timeout);
   }
 
   /**
@@ -59,19 +68,27 @@ public final class PlanRestores {
         request.node().isEmpty()
             ? ""
             : context.spec().kubernetesName(context.require(request.node())).value();
-    Set<Transfer> begun = new LinkedHashSet<>();
+    Map<Transfer, VolumePlan.Part> begun = new LinkedHashMap<>();
+    List<Copy> copies = new ArrayList<>();
     Map<List<String>, List<Transfer.Item>> byNode = new LinkedHashMap<>();
     for (ClaimName from : request.claims().isEmpty() ? allClaims() : request.claims()) {
       ClaimName to = request.as().orElse(from);
       Optional<Transfer> open = volumes.unfinished(to);
-      if (open.isPresent()) {
-        begun.add(resumable(open.get(), from, target));
+      if (open.isPresent() && resumes(open.get(), from, target)) {
+        begun.put(
+            open.get(),
+            open.get().usesCopies()
+                ? new BindCopies(open.get(), timeout).part(context, List.of())
+                : part(open.get()));
         continue;
       }
-      if (hasKeptCopy(to)) {
+      open.ifPresent(failed -> begun.put(failed, cancel(failed)));
+      Optional<Copy> copy = copy(from);
+      copy.ifPresent(copies::add);
+      if (copy.isPresent() || (request.claims().isEmpty() && wasRestored(to))) {
         continue;
       }
-      BackupHistory all = backups.history(from);
+      BackupHistory all = backups(from);
       if (request.claims().isEmpty() && isLeftOut(from, all.backups())) {
         continue;
       }
@@ -84,7 +101,8 @@ public final class PlanRestores {
               _ -> new ArrayList<>())
           .add(item);
     }
-    List<VolumePlan.Part> parts = new ArrayList<>(begun.stream().map(this::part).toList());
+    List<VolumePlan.Part> parts = new ArrayList<>(begun.values());
+    parts.addAll(local.parts(copies));
     ChooseTarget targets = new ChooseTarget(context, volumes);
     for (Map.Entry<List<String>, List<Transfer.Item>> group : byNode.entrySet()) {
       parts.add(
@@ -96,8 +114,61 @@ public final class PlanRestores {
                       ? targets.candidates(group.getKey().getLast())
                       : List.of(target))));
     }
-    VolumePlan plan = VolumePlan.of("volumes/restore", "restore volumes", parts);
-    return new VolumePlan(plan.plan(), notes);
+    return VolumePlan.of("volumes/restore", "restore volumes", parts).with(notes, losses);
+  }
+
+  /**
+   * A directory on a node is newer than any backup of it, unless the claim has its own backups by
+   * now.
+   */
+  private Optional<Copy> copy(ClaimName claim) {
+    Optional<Copy> copy =
+        request.copy().isEmpty()
+            ? local.latest(claim)
+            : Optional.of(inventory.require(claim, request.copy()));
+    if (request.copy().isEmpty()
+        && (request.needsBucket() || volumes.find(claim).flatMap(Volume::lastBackup).isPresent())) {
+      copy.ifPresent(other ->
+          notes.add(
+              Message.of(
+                  "There is also %s. To use it instead, run %s.",
+                  other.describe(context),
+                  mainstay("volumes restore " + claim + " --copy " + other.id()))));
+      return Optional.empty();
+    }
+    if (copy.isPresent() && !volumes.claims().containsKey(claim)) {
+      notes.add(waitsForClaim(claim));
+    }
+    if (copy.isEmpty() && VolumeBackupKeys.of(context.spec()).isEmpty()) {
+      throw new Failure.Usage(
+          VolumeError.VOLUME_BACKUP_SETTINGS_INVALID,
+          "no node has a deleted directory of "
+              + claim
+              + ", and the cluster file has no key `volumes.backup`",
+          Message.of(
+              "Run %s to see the volumes and their copies. To use a copy, name it with `--copy"
+                  + " ID`.",
+              mainstay("volumes list")));
+    }
+    return copy;
+  }
+
+  private static Message waitsForClaim(ClaimName claim) {
+    return Message.of(
+        "%s does not exist. It binds to the restored volume when your application creates it.",
+        claim);
+  }
+
+  private BackupHistory backups(ClaimName claim) throws InterruptedException {
+    return new VolumeBackups(context).history(claim);
+  }
+
+  /** Another restore replaces one that failed before it stopped any pod. */
+  private VolumePlan.Part cancel(Transfer open) {
+    if (open.kind() != Transfer.Kind.RESTORE || open.stage() != Transfer.Stage.COPYING) {
+      throw open.refusal(context.spec());
+    }
+    return new CancelTransfer(open).part(context);
   }
 
   private List<ClaimName> allClaims() {
@@ -105,44 +176,33 @@ public final class PlanRestores {
         .filter(claim ->
             volumes.find(claim).isPresent()
                 || volumes.unfinished(claim).isPresent()
-                || lacksVolume(claim))
+                || volumes.lacksVolume(claim))
         .sorted(Comparator.comparing(ClaimName::toString))
         .toList();
   }
 
-  /** Whether {@code claim} exists, belongs to the add-on, and is pending or lost. */
-  private boolean lacksVolume(ClaimName name) {
-    JsonNode claim = volumes.claims().getOrDefault(name, MissingNode.getInstance());
-    return Fields.text(storageClass(Fields.text(claim, "/spec/storageClassName")), "/provisioner")
-            .equals(LocalVolume.PROVISIONER)
-        && volumes.object(Fields.text(claim, "/spec/volumeName")).isEmpty();
-  }
-
-  private JsonNode storageClass(String name) {
-    return volumes.classes().getOrDefault(name, MissingNode.getInstance());
-  }
-
-  /** An undo reaches only one earlier copy. This also lets {@code --all} resume. */
-  private boolean hasKeptCopy(ClaimName claim) {
+  /** This lets {@code --all} resume, and keeps it from replacing the writes since its last run. */
+  private boolean wasRestored(ClaimName claim) {
     boolean isKept =
-        volumes.copies(claim).stream().anyMatch(copy -> copy.stage() == Transfer.Stage.KEPT);
-    if (isKept && !request.claims().isEmpty()) {
-      throw new Failure.Refused(
-          VolumeError.VOLUME_COPY_KEPT,
-          claim.toString(),
-          "it still has the copy that an earlier restore has kept",
-          Message.of(
-              "Nothing was changed. Delete that copy with %s. To keep it instead of the current"
-                  + " data, run %s first.",
-              mainstay("volumes discard " + claim), mainstay("volumes undo " + claim)));
-    }
-    if (isKept) {
+        inventory.copies(claim).stream().anyMatch(copy -> copy.kind() == Copy.Kind.KEPT);
+    boolean isRecent =
+        volumes
+            .find(claim)
+            .flatMap(volume -> inventory.directory(volume.local()))
+            .filter(directory ->
+                directory.recorded("filled").equals(Transfer.Kind.RESTORE.word())
+                    && directory.since().plus(Duration.ofDays(1)).isAfter(context.now()))
+            .isPresent();
+    if (isKept || isRecent) {
       notes.add(
           Message.of(
-              "%s is left out, because it still has the copy that an earlier restore has kept.",
-              claim));
+              "%s is left out, because %s. To restore it, name it.",
+              claim,
+              isKept
+                  ? "it still has the copy that an earlier restore has kept"
+                  : "it was restored within the last day"));
     }
-    return isKept;
+    return isKept || isRecent;
   }
 
   private boolean isLeftOut(ClaimName claim, List<Snapshot> all) {
@@ -163,23 +223,27 @@ public final class PlanRestores {
     return snapshot.backup().orElseThrow().kind() == Backup.Kind.DUMP;
   }
 
-  private Transfer resumable(Transfer open, ClaimName from, String target)
+  private boolean resumes(Transfer open, ClaimName from, String target)
       throws InterruptedException {
+    if (open.kind() != Transfer.Kind.RESTORE || !List.of("", open.target()).contains(target)) {
+      return false;
+    }
+    if (open.usesCopies()) {
+      return request.backup().isEmpty()
+          && request.as().isEmpty()
+          && open.newDirectories().stream()
+              .anyMatch(path ->
+                  List.of("", Transfer.copyId(open.target(), path)).contains(request.copy()));
+    }
     String id =
         request.backup().isEmpty()
             ? ""
-            : ChooseSnapshot.of(from, backups.history(from), request.backup()).id();
-    boolean isSame =
-        open.kind() == Transfer.Kind.RESTORE
-            && List.of("", open.target()).contains(target)
-            && open.items().stream()
-                .flatMap(item -> item.origin().stream())
-                .anyMatch(origin ->
-                    origin.claim().equals(from.toString()) && origin.backup().id().startsWith(id));
-    if (!isSame) {
-      throw open.refusal(context.spec());
-    }
-    return open;
+            : ChooseSnapshot.of(from, backups(from), request.backup()).id();
+    return request.copy().isEmpty()
+        && open.items().stream()
+            .flatMap(item -> item.origin().stream())
+            .anyMatch(origin ->
+                origin.claim().equals(from.toString()) && origin.backup().id().startsWith(id));
   }
 
   private Transfer.Item item(ClaimName from, ClaimName to, Snapshot snapshot)
@@ -198,9 +262,29 @@ public final class PlanRestores {
               mainstay("volumes restore " + from + " --as " + from + "-dump")));
     }
     JsonNode volume =
-        claim.isMissingNode() || lacksVolume(to)
-            ? newVolume(to, claim, snapshot)
-            : volumes.require(to).local().object();
+        volumes.volumeFor(
+            to,
+            new PersistentVolumes.Properties(
+                snapshot.tag(Snapshot.STORAGE_CLASS),
+                snapshot.tag(Snapshot.CAPACITY),
+                List.of(snapshot.tag(Snapshot.ACCESS_MODES).split("[+]", -1)),
+                snapshot.tag(Snapshot.RECLAIM_POLICY)));
+    if (request.as().isPresent()
+        && context.find("/api/v1/namespaces/" + to.namespace()).isEmpty()) {
+      throw new Failure.Usage(
+          VolumeError.VOLUME_NOT_FOUND,
+          "the namespace " + to.namespace() + " does not exist",
+          "Create it first.");
+    }
+    if (claim.isMissingNode() && request.as().isEmpty()) {
+      notes.add(waitsForClaim(to));
+    }
+    if (!from.equals(to) && !new LocalVolume(volume).path().isEmpty()) {
+      losses.add(
+          Loss.of(
+              to.toString(),
+              "the current data of the existing claim " + to + ", which stays only as a copy"));
+    }
     return new Transfer.Item(
         PersistentVolumes.withLastBackup(volume, Optional.of(backup).filter(_ -> from.equals(to))),
         "",
@@ -211,38 +295,6 @@ public final class PlanRestores {
                 backup,
                 snapshot.path(),
                 claim.isMissingNode() && request.as().isPresent())));
-  }
-
-  private JsonNode newVolume(ClaimName to, JsonNode claim, Snapshot snapshot)
-      throws InterruptedException {
-    Optional<LocalVolume> reserved =
-        volumes.objects().stream()
-            .map(LocalVolume::new)
-            .filter(one -> one.claimUid().isEmpty() && ClaimName.of(one).equals(to))
-            .findFirst();
-    if (reserved.isPresent()) {
-      return LocalVolume.of(reserved.get().object())
-          .orElseGet(() -> volumes.require(to).local())
-          .object();
-    }
-    if (request.as().isPresent()
-        && context.find("/api/v1/namespaces/" + to.namespace()).isEmpty()) {
-      throw new Failure.Usage(
-          VolumeError.VOLUME_NOT_FOUND,
-          "the namespace " + to.namespace() + " does not exist",
-          "Create it first.");
-    }
-    if (claim.isMissingNode() && request.as().isEmpty()) {
-      notes.add(
-          Message.of(
-              "%s does not exist. It binds to the restored volume when your application creates"
-                  + " it.",
-              to));
-    }
-    String className =
-        claim.at("/spec/storageClassName").asString(snapshot.tag(Snapshot.STORAGE_CLASS));
-    return PersistentVolumes.forClaim(
-        to, claim, snapshot, storageClass(className).path("reclaimPolicy").asString("Retain"));
   }
 
   private Transfer place(List<Transfer.Item> items, ChooseTarget targets, List<String> candidates)
@@ -260,6 +312,7 @@ public final class PlanRestores {
             targets.parent(),
             items,
             context.now());
+    new Rebind(context).requireClaimsAdmitted(transfer);
     ClaimPods pods = new ClaimPods(context, transfer);
     pods.requireRestartable();
     pods.awaitEvictable(Duration.ZERO, _ -> {});
@@ -270,11 +323,13 @@ public final class PlanRestores {
     List<String> phrases = new ArrayList<>();
     for (Transfer.Item item : transfer.items()) {
       Transfer.Origin origin = item.origin().orElseThrow();
+      boolean isOther = !origin.claim().equals(item.claim().toString());
       phrases.add(
-          item.claim()
+          (isOther ? (item.createsClaim() ? "the new claim " : "the existing claim ") : "")
+              + item.claim()
               + " from the backup "
               + ChooseSnapshot.describe(origin.backup())
-              + (origin.claim().equals(item.claim().toString()) ? "" : " of " + origin.claim()));
+              + (isOther ? " of " + origin.claim() : ""));
       if (origin.backup().kind() == Backup.Kind.LIVE) {
         notes.add(
             Message.of(

@@ -1,5 +1,9 @@
 package dev.mainstay.cluster.volumes.status;
 
+import dev.mainstay.cluster.remote.QueryError;
+import dev.mainstay.model.Message;
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.ClusterVolumes;
 import dev.mainstay.cluster.volumes.Disk;
@@ -7,17 +11,16 @@ import dev.mainstay.cluster.volumes.Volume;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.backup.BackupHealth;
 import dev.mainstay.cluster.volumes.backup.BackupInfo;
-import dev.mainstay.engine.FanOut;
-import dev.mainstay.model.Failure;
+import dev.mainstay.cluster.volumes.copies.Copy;
+import dev.mainstay.cluster.volumes.copies.Inventory;
+import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.model.Problem;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -37,7 +40,7 @@ public record VolumeList(List<Entry> volumes, List<Problem> problems) {
    * @param isOverdue whether its backup is old, even if it is also failing
    * @param transfer the kind of an unfinished transfer, such as {@code move}; empty if there is
    *     none
-   * @param copies its unused directories, each as {@code NODE:PATH}
+   * @param copies its unused directories, oldest first
    */
   public record Entry(
       String claim,
@@ -50,67 +53,86 @@ public record VolumeList(List<Entry> volumes, List<Problem> problems) {
       boolean isOverdue,
       Optional<BackupInfo> lastBackup,
       String transfer,
-      List<String> copies) {}
+      List<CopyInfo> copies) {}
+
+  /**
+   * A directory that no volume uses.
+   *
+   * @param id what {@code --copy} takes
+   * @param kind {@code kept}, {@code deleted}, {@code unnamed}, {@code foreign}, {@code incomplete}
+   *     or {@code leftover}
+   * @param origin a phrase that {@code time} completes, such as {@code replaced by a restore}
+   * @param bytes empty if it was not measured
+   */
+  public record CopyInfo(
+      String id,
+      String node,
+      String path,
+      String kind,
+      String origin,
+      Instant time,
+      Optional<Long> bytes) {}
 
   /** With {@code measures}, each node also adds up the files of its volumes. That can be slow. */
   public static VolumeList query(VolumeContext context, boolean measures)
       throws InterruptedException {
-    ClusterVolumes all = context.volumes();
+    Inventory inventory = Inventory.query(context);
+    ClusterVolumes all = inventory.volumes();
     VolumeHealth health = new VolumeHealth(context);
     BackupHealth backups = new BackupHealth(context);
-    Map<ClaimName, Long> sizes = new HashMap<>();
-    if (measures) {
-      FanOut.map(
-              all.bound().stream().collect(Collectors.groupingBy(Volume::node)).values(),
-              ofNode -> measure(context, ofNode))
-          .forEach(sizes::putAll);
-    }
+    List<LocalVolume> present =
+        all.local().stream()
+            .filter(volume -> measures && inventory.directory(volume).isPresent())
+            .toList();
+    Map<LocalVolume, Long> sizes =
+        Disk.measure(context, present, LocalVolume::node, LocalVolume::path, Disk.WHOLE);
+    Map<Copy, Long> copySizes = measures ? Copy.measure(context, inventory.copies()) : Map.of();
     List<Entry> entries = new ArrayList<>();
     for (ClaimName claim :
-        Stream.concat(
+        Stream.of(
                 all.bound().stream().map(Volume::claim),
-                all.transfers().stream().flatMap(one -> one.claims().stream()))
+                all.local().stream()
+                    .filter(one -> one.claimUid().isEmpty() && !one.claimName().isEmpty())
+                    .map(ClaimName::of),
+                all.transfers().stream()
+                    .filter(one -> !one.hasFinished())
+                    .flatMap(one -> one.claims().stream()),
+                inventory.copies().stream().map(Copy::claim))
+            .flatMap(claims -> claims)
             .distinct()
             .toList()) {
       Optional<Volume> volume = all.find(claim);
+      Optional<LocalVolume> local = volume.map(Volume::local).or(() -> all.reserved(claim));
       entries.add(
           new Entry(
               claim.toString(),
-              volume.map(one -> context.shortName(one.node())).orElse(""),
-              volume.map(one -> one.local().path()).orElse(""),
-              volume.map(one -> one.local().capacity()).orElse(""),
-              Optional.ofNullable(sizes.get(claim)),
+              local.map(one -> context.shortName(one.node())).orElse(""),
+              local.map(LocalVolume::path).orElse(""),
+              local.map(LocalVolume::capacity).orElse(""),
+              local.map(sizes::get),
               volume.map(one -> one.policy().word()).orElse("wait"),
               volume.map(backups::word).orElse("off"),
               volume.filter(backups::isOverdue).isPresent(),
               volume.flatMap(Volume::lastBackup).map(backup -> BackupInfo.of(claim, backup)),
               all.unfinished(claim).map(one -> one.kind().word()).orElse(""),
-              all.copies(claim).stream()
-                  .flatMap(copy ->
-                      copy.items().stream()
-                          .filter(item -> item.claim().equals(claim))
-                          .map(item -> context.shortName(copy.source()) + ":" + item.old().path()))
+              inventory.copies(claim).stream()
+                  .map(copy ->
+                      new CopyInfo(
+                          copy.id(),
+                          context.shortName(copy.node()),
+                          copy.location(),
+                          copy.kind().word(),
+                          copy.origin(),
+                          copy.time(),
+                          Optional.ofNullable(copySizes.get(copy))))
                   .toList()));
     }
     entries.sort(Comparator.comparing(Entry::claim));
-    return new VolumeList(entries, health.problems(all));
-  }
-
-  /** Empty if the node does not respond. */
-  private static Map<ClaimName, Long> measure(VolumeContext context, List<Volume> ofNode)
-      throws InterruptedException {
-    try {
-      Disk disk =
-          Disk.query(
-              context.remote(),
-              context.require(ofNode.getFirst().node()),
-              ofNode.stream().map(volume -> volume.local().path()).toList());
-      return IntStream.range(0, ofNode.size())
-          .boxed()
-          .collect(
-              Collectors.toMap(i -> ofNode.get(i).claim(), i -> disk.directories().get(i).bytes()));
-    } catch (Failure unknown) {
-      return Map.of();
-    }
+    List<Problem> problems =
+        new ArrayList<>(new DiskHealth(context, inventory).problems());
+    problems.addAll(health.problems(all));
+    inventory.unknown().stream().sorted().filter(node -> !inventory.unreadable().contains(node))
+        .forEach(node -> problems.add(Problem.warning(QueryError.OBSERVATION_FAILED, context.shortName(node), "does not respond, so the list may lack copies that it has", Message.of("Run %s to find the cause.", mainstay("status")))));
+    return new VolumeList(entries, problems);
   }
 }

@@ -1,11 +1,17 @@
 package dev.mainstay.cluster.volumes.transfer;
 
+import dev.mainstay.engine.Apply.Progress;
+
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.Disk;
 import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.cluster.volumes.VolumeAction;
 import dev.mainstay.cluster.volumes.VolumeContext;
-import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.cluster.volumes.VolumePlan;
+import dev.mainstay.cluster.volumes.disks.Directories;
+import dev.mainstay.cluster.volumes.disks.NodeDisks;
+import dev.mainstay.cluster.volumes.disks.VolumeDirectory;
+import dev.mainstay.engine.Disruption;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
@@ -13,40 +19,78 @@ import java.util.List;
 import java.util.Optional;
 
 /** Ends a transfer that has not switched. The claims keep their old volumes. */
-record CancelTransfer(Transfer transfer) implements VolumeAction {
+public record CancelTransfer(Transfer transfer) implements VolumeAction {
   @Override
   public List<ClaimName> claims() {
     return transfer.claims();
   }
 
+  /** The step for this action. */
+  public VolumePlan.Part part(VolumeContext context) {
+    return new VolumePlan.Part(
+        context.shortName(transfer.source().isEmpty() ? transfer.target() : transfer.source()),
+        "cancel %s, which keeps its current data%s"
+            .formatted(
+                transfer.describe(),
+                transfer.usesCopies() ? "" : ", and delete the incomplete copy"),
+        "",
+        Disruption.NONE,
+        this);
+  }
+
   @Override
   public void run(VolumeContext context, Progress progress) throws InterruptedException {
-    new RunTransfer(context, Duration.ZERO).rollBack(transfer);
-    if (transfer.target().isEmpty()) {
+    try {
+      new RunTransfer(context, Duration.ZERO).rollBack(transfer);
+    } catch (Failure.Unreachable _) {
+      // A node may be permanently lost. This fails again if it was a master that did not respond.
+      new Rebind(context).giveBack(transfer);
+    }
+    if (transfer.target().isEmpty() || transfer.usesCopies()) {
       context.forget(transfer);
       return;
     }
-    Transfer copy = transfer.reversed(Transfer.Kind.UNDO, transfer::next);
-    if (hasSourceIntact(context)) {
+    Transfer copy = transfer.reversed();
+    if (isDispensable(context)) {
       new DeleteCopy(context.save(copy.at(Transfer.Stage.LEFTOVER))).run(context, progress);
     } else {
       context.save(copy.at(Transfer.Stage.INCOMPLETE));
       progress.warn(
-          "the old directory is unavailable, so %s on %s was kept; it may be incomplete, but it may be the only copy"
+          "%s on %s was kept; it may be incomplete, but it may also have the only copy of some data"
               .formatted(
                   String.join(", ", transfer.newDirectories()),
                   context.shortName(transfer.target())));
     }
   }
 
+  private boolean isDispensable(VolumeContext context) throws InterruptedException {
+    return !wasInUse(context)
+        && (transfer.kind() != Transfer.Kind.MOVE || hasSourceIntact(context));
+  }
+
+  /**
+   * The record may be from a backup of etcd. A target that does not respond keeps its copy anyway.
+   */
+  private boolean wasInUse(VolumeContext context) throws InterruptedException {
+    if (context.node(transfer.target()).isEmpty()) {
+      return false;
+    }
+    try {
+      NodeDisks disks = new Directories(context, transfer.target()).scan(transfer.newDirectories());
+      return transfer.newDirectories().stream()
+          .anyMatch(path -> disks.anywhere(path).flatMap(VolumeDirectory::activated).isPresent());
+    } catch (Failure.Unreachable _) {
+      return false;
+    }
+  }
+
   private boolean hasSourceIntact(VolumeContext context) throws InterruptedException {
     Optional<NodeSpec> source = context.node(transfer.source());
     try {
-      return transfer.kind() != Transfer.Kind.MOVE
-          || (source.isPresent()
-              && Disk.query(context.remote(), source.get(), transfer.oldDirectories())
-                  .identities()
-                  .equals(transfer.items().stream().map(Transfer.Item::identity).toList()));
+      return source.isPresent()
+          && Disk.query(context.remote(), source.get(), transfer.oldDirectories())
+              .identities()
+              .equals(transfer.items().stream().map(Transfer.Item::identity).toList());
     } catch (Failure.Unreachable _) {
       return false;
     }

@@ -2,143 +2,205 @@ package dev.mainstay.cluster.volumes.transfer;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.ClusterVolumes;
-import dev.mainstay.cluster.volumes.Disk;
+import dev.mainstay.cluster.volumes.Pods;
+import dev.mainstay.cluster.volumes.Sizes;
 import dev.mainstay.cluster.volumes.Transfer;
-import dev.mainstay.cluster.volumes.VolumeAction;
+import dev.mainstay.cluster.volumes.Volume;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.cluster.volumes.VolumePlan;
-import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.cluster.volumes.copies.Copy;
+import dev.mainstay.cluster.volumes.copies.Inventory;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Plans {@code volumes undo} and {@code volumes discard}, which choose between two copies. */
+/**
+ * Plans {@code volumes undo} and {@code volumes discard}, which choose between the copies of one
+ * claim. Only an undo also changes other claims, and only those of the same pods.
+ */
 public record ChooseCopy(VolumeContext context, Duration timeout) {
   /** Returns {@code claim} to the data that it had before its last transfer. */
   public VolumePlan undo(ClaimName claim) throws InterruptedException {
-    ClusterVolumes volumes = context.volumes();
-    Transfer last =
-        volumes
-            .unfinished(claim)
-            .or(() ->
-                volumes.copies(claim).reversed().stream()
-                    .filter(copy -> copy.stage() == Transfer.Stage.KEPT)
-                    .findFirst())
+    Inventory inventory = Inventory.query(context);
+    Optional<Transfer> open = inventory.volumes().unfinished(claim);
+    return VolumePlan.of(
+        "volumes/undo",
+        "return to the earlier data",
+        open.isPresent()
+            ? undoUnfinished(claim, open.get())
+            : List.of(returnToKept(claim, inventory)));
+  }
+
+  private List<VolumePlan.Part> undoUnfinished(ClaimName claim, Transfer open)
+      throws InterruptedException {
+    if (open.kind() == Transfer.Kind.UNDO) {
+      return List.of(new BindCopies(open, timeout).part(context, List.of()));
+    }
+    boolean hasSwitched = new Rebind(context).hasSwitched(open);
+    if (open.kind() == Transfer.Kind.FOLLOW || (hasSwitched && open.kind().followsLoss())) {
+      throw open.refusal(context.spec());
+    }
+    if (!hasSwitched) {
+      return List.of(new CancelTransfer(open).part(context));
+    }
+    List<ClaimName> group = withSamePods(claim, open.claims());
+    Transfer back =
+        open.only(item -> group.contains(item.claim()) && !item.old().path().isEmpty()).reversed();
+    if (back.items().isEmpty()) {
+      return List.of(settle(open, "; it had no earlier data"));
+    }
+    return List.of(
+        settle(open, ""),
+        new BindCopies(
+                Transfer.toExisting(Transfer.Kind.UNDO, back.target(), back.items(), context.now()),
+                timeout)
+            .checked(context)
+            .part(context, List.of()));
+  }
+
+  private VolumePlan.Part settle(Transfer open, String remark) {
+    return new VolumePlan.Part(
+        context.shortName(open.target()),
+        "end " + open.describe() + remark,
+        "",
+        Disruption.NONE,
+        new SettleTransfer(open));
+  }
+
+  private VolumePlan.Part returnToKept(ClaimName claim, Inventory inventory)
+      throws InterruptedException {
+    Copy last =
+        inventory.copies(claim).reversed().stream()
+            .filter(copy -> copy.kind() == Copy.Kind.KEPT)
+            .findFirst()
             .orElseThrow(() ->
                 new Failure.Usage(
                     VolumeError.VOLUME_NOT_FOUND,
                     claim + " has no unfinished transfer and no kept copy",
                     Message.of("Run %s to see the volumes.", mainstay("volumes list"))));
-    VolumePlan.Part part =
-        last.kind() == Transfer.Kind.UNDO && !last.hasFinished()
-            ? swap(last)
-            : new Rebind(context).hasSwitched(last) ? swap(reversed(last, volumes)) : cancel(last);
-    return VolumePlan.of("volumes/undo", "return to the earlier data", List.of(part));
-  }
-
-  private Transfer reversed(Transfer last, ClusterVolumes volumes) throws InterruptedException {
-    for (ClaimName claim : last.claims()) {
-      Optional<Transfer> other =
-          volumes
-              .unfinished(claim)
-              .filter(open -> !open.equals(last) || open.stage() == Transfer.Stage.SWITCHING);
-      if (other.isPresent()) {
-        throw other.get().refusal(context.spec());
+    List<Copy> siblings =
+        inventory.copies().stream()
+            .filter(copy ->
+                copy.kind() == Copy.Kind.KEPT
+                    && copy.node().equals(last.node())
+                    && copy.transfer().equals(last.transfer()))
+            .toList();
+    List<ClaimName> group =
+        withSamePods(claim, siblings.stream().map(Copy::claim).distinct().toList());
+    List<Copy> copies = siblings.stream().filter(copy -> group.contains(copy.claim())).toList();
+    List<Transfer.Item> items = new ArrayList<>();
+    for (Copy copy : copies) {
+      Optional<Transfer> open = inventory.volumes().unfinished(copy.claim());
+      if (open.isPresent()) {
+        throw open.get().refusal(context.spec());
       }
+      items.add(
+          Transfer.Item.of(
+              inventory.volumes().require(copy.claim()).local().object(), copy.path()));
     }
-    Transfer back =
-        last.reversed(Transfer.Kind.UNDO, item -> volumes.require(item.claim()).local().object());
-    if (last.kind().followsLoss()
-        || last.oldDirectories().isEmpty()
-        || back.items().stream().anyMatch(item -> !item.old().node().equals(back.source()))) {
-      throw new Failure.Refused(
-          VolumeError.VOLUME_CANNOT_MOVE,
-          ClaimName.join(last.claims()),
-          "there is no earlier copy to which all these claims can return",
-          Message.of(
-              "Nothing was changed. Run %s to choose a backup instead.",
-              mainstay("volumes backups")));
-    }
-    new Existing(context, back).prepare(_ -> {});
-    new ClaimPods(context, back).requireRestartable();
-    return back.awaitingPod(false);
+    return new BindCopies(
+            Transfer.toExisting(Transfer.Kind.UNDO, last.node(), items, context.now()), timeout)
+        .checked(context)
+        .part(context, copies);
   }
 
-  private VolumePlan.Part swap(Transfer back) {
-    return new VolumePlan.Part(
-        context.shortName(back.target()),
-        "stop the pods of %s, and bind it to its earlier copy on %s; the current data is kept on %s"
-            .formatted(
-                ClaimName.join(back.claims()),
-                context.shortName(back.target()),
-                context.shortName(back.source())),
-        "",
-        Disruption.NODE,
-        new Swap(back, timeout));
+  /** Those of {@code claims} that pods connect with {@code claim}. */
+  private List<ClaimName> withSamePods(ClaimName claim, List<ClaimName> claims) {
+    return Pods.groups(
+            claims, context.lists().items(ApiRequest.get(ApiKind.POD.path(claim.namespace()))))
+        .stream()
+        .filter(group -> group.contains(claim))
+        .findFirst()
+        .orElseThrow();
   }
 
-  private VolumePlan.Part cancel(Transfer transfer) {
-    return new VolumePlan.Part(
-        context.shortName(transfer.source()),
-        "cancel %s, which keeps its current data, and delete the other copy"
-            .formatted(transfer.describe()),
-        "",
-        Disruption.NONE,
-        new CancelTransfer(transfer));
-  }
-
-  /** Deletes every copy of {@code claim} that is not in use. */
-  public VolumePlan discard(ClaimName claim) throws InterruptedException {
-    ClusterVolumes volumes = context.volumes();
+  /** Deletes the copy {@code id} of {@code claim}, or all of its copies if that is empty. */
+  public VolumePlan discard(ClaimName claim, String id) throws InterruptedException {
+    Inventory inventory = Inventory.query(context);
+    Optional<Transfer> open = inventory.volumes().unfinished(claim);
+    List<Copy> copies =
+        new ArrayList<>(
+            id.isEmpty() ? inventory.copies(claim) : List.of(inventory.require(claim, id)));
     List<VolumePlan.Part> parts = new ArrayList<>();
-    volumes.copies(claim).forEach(copy -> parts.add(new DeleteCopy(copy).part(context)));
-    Optional<Transfer> open = volumes.unfinished(claim);
     if (open.isPresent()) {
       boolean hasSwitched = new Rebind(context).hasSwitched(open.get());
-      if (open.get().kind().followsLoss()
+      if (open.get().kind().isAutomatic()
+          || !id.isEmpty()
           || (hasSwitched && open.get().stage() == Transfer.Stage.SWITCHING)) {
         throw open.get().refusal(context.spec());
       }
-      parts.add(hasSwitched ? new DeleteCopy(open.get()).part(context) : cancel(open.get()));
-    } else if (parts.isEmpty()) {
-      volumes.require(claim);
+      parts.add(
+          hasSwitched ? settle(open.get(), "") : new CancelTransfer(open.get()).part(context));
+      if (hasSwitched) {
+        open.get().only(item -> item.claim().equals(claim)).oldDirectories().stream()
+            .filter(path -> copies.stream().noneMatch(copy -> copy.path().equals(path)))
+            .map(path -> Copy.of(claim, path, open.get().at(Transfer.Stage.KEPT), Optional.empty()))
+            .toList()
+            .forEach(copies::add);
+      }
+    } else if (copies.isEmpty()) {
+      inventory.volumes().require(claim);
+    }
+    if (id.isEmpty() && !copies.isEmpty()) {
+      requireCurrentData(claim, inventory);
+    }
+    Map<Copy, Long> sizes = Copy.measure(context, copies);
+    for (Copy copy : copies) {
+      parts.add(
+          new VolumePlan.Part(
+              context.shortName(copy.node()),
+              (context.node(copy.node()).isPresent()
+                      ? "delete %s"
+                      : "forget %s, because its node has left the cluster")
+                  .formatted(copy.describe(context)),
+              sizes(List.of(copy), sizes),
+              Disruption.NONE,
+              new DiscardCopy(copy)));
     }
     return VolumePlan.of("volumes/discard", "delete the unused copies", parts);
   }
 
-  private record Swap(Transfer transfer, Duration timeout) implements VolumeAction {
-    @Override
-    public List<ClaimName> claims() {
-      return transfer.claims();
-    }
-
-    @Override
-    public void run(VolumeContext context, Progress progress) throws InterruptedException {
-      new RunTransfer(context, timeout).run(transfer, new Existing(context, transfer), progress);
+  /** Otherwise one of the copies may be the only one with the data. */
+  private void requireCurrentData(ClaimName claim, Inventory inventory) {
+    ClusterVolumes volumes = inventory.volumes();
+    boolean isInDoubt =
+        volumes
+            .find(claim)
+            .map(Volume::local)
+            .or(() -> volumes.reserved(claim))
+            .map(volume ->
+                inventory.directory(volume).isEmpty() || inventory.successor(volume).isPresent())
+            .orElseGet(
+                () -> volumes.claims().containsKey(claim) || volumes.unfinished(claim).isPresent());
+    if (isInDoubt) {
+      throw new Failure.Refused(
+          VolumeError.VOLUME_COPY_KEPT,
+          claim.toString(),
+          "its copies were not deleted, because its own directory is missing, unreachable or older"
+              + " than a copy",
+          Message.of(
+              "Run %s to find the cause. To delete a copy all the same, name it with `--copy ID`.",
+              mainstay("volumes list")));
     }
   }
 
-  /** The directories already have their data. */
-  private record Existing(VolumeContext context, Transfer transfer) implements Fill {
-    @Override
-    public void prepare(Progress progress) throws InterruptedException {
-      if (Disk.query(
-              context.remote(), context.require(transfer.target()), transfer.newDirectories())
-          .identities()
-          .contains("")) {
-        throw new Failure.Refused(
-            VolumeError.VOLUME_NOT_FOUND,
-            ClaimName.join(transfer.claims()),
-            "the earlier copy is missing on " + context.shortName(transfer.target()),
-            "No pod was stopped. Check that the disk of the volume is mounted.");
-      }
-    }
+  static String sizes(List<Copy> copies, Map<Copy, Long> sizes) {
+    return copies.stream()
+        .flatMap(copy ->
+            Stream.ofNullable(sizes.get(copy))
+                .map(bytes -> "The copy %s has %s.".formatted(copy.id(), Sizes.text(bytes))))
+        .collect(Collectors.joining(" "));
   }
 }

@@ -43,8 +43,16 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
 
   private List<JsonNode> onSource() {
     return list().stream()
-        .filter(pod -> !transfer.source().isEmpty() && Pods.node(pod).equals(transfer.source()))
+        .filter(pod ->
+            isForced()
+                ? !Pods.node(pod).isEmpty()
+                : !transfer.source().isEmpty() && Pods.node(pod).equals(transfer.source()))
         .toList();
+  }
+
+  /** No budget protects a pod that has the wrong data, or none. */
+  private boolean isForced() {
+    return transfer.kind() == Transfer.Kind.FOLLOW;
   }
 
   /** Throws {@link Failure.Refused} if stopping a pod would fail, or lose more than a pause. */
@@ -136,7 +144,7 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
   }
 
   /**
-   * Stops the pods on the source. The claims must be {@code Lost}, so that no other pod starts.
+   * Stops the pods on the source. The claims must have no volume, so that no other pod starts.
    *
    * @param isUnused tells whether the source has unmounted the volumes
    */
@@ -150,8 +158,16 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
           List<JsonNode> pods = onSource();
           if (isDead) {
             deleteNow(pods);
+          } else if (isForced()) {
+            context.change(
+                pods.stream()
+                    .filter(pod -> !Pods.isTerminating(pod))
+                    .map(pod -> ApiRequest.send("DELETE", Pods.path(pod), sameUid(pod)))
+                    .toList(),
+                404,
+                409);
           }
-          Optional<String> rejection = isDead ? Optional.empty() : evict(pods, false);
+          Optional<String> rejection = isDead || isForced() ? Optional.empty() : evict(pods, false);
           // This also notices a source that has failed, whose pods would never stop.
           return isUnused.holds() && pods.isEmpty()
               ? Wait.done()
@@ -166,7 +182,7 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
                 VolumeError.VOLUME_TRANSFER_FAILED,
                 ClaimName.join(transfer.claims()),
                 why,
-                "The claim keeps its old volume. Fix the cause, then run the same command again."));
+                "No data was changed. Fix the cause, then run the same command again."));
   }
 
   /** Deletes pods that are not running, without waiting for their kubelet. */
@@ -219,7 +235,9 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
   }
 
   private boolean isDead() throws InterruptedException {
-    return transfer.kind().followsLoss() || node().map(Pods::isFenced).orElse(true);
+    return transfer.kind().followsLoss()
+        || (isForced() && context.node(transfer.source()).isEmpty())
+        || node().map(Pods::isFenced).orElse(true);
   }
 
   private Optional<JsonNode> node() throws InterruptedException {

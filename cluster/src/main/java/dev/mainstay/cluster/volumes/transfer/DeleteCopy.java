@@ -2,27 +2,22 @@ package dev.mainstay.cluster.volumes.transfer;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.api.ApiKind;
-import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.ClusterVolumes;
-import dev.mainstay.cluster.volumes.Disk;
 import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.cluster.volumes.Volume;
 import dev.mainstay.cluster.volumes.VolumeAction;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.cluster.volumes.VolumePlan;
-import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.cluster.volumes.disks.Directories;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import tools.jackson.databind.JsonNode;
 
 /** Deletes the old directories of a transfer that has switched, and then its record. */
 public record DeleteCopy(Transfer transfer) implements VolumeAction {
@@ -50,21 +45,15 @@ public record DeleteCopy(Transfer transfer) implements VolumeAction {
   public void run(VolumeContext context, Progress progress) throws InterruptedException {
     Optional<NodeSpec> node = context.node(transfer.source());
     if (node.isPresent()) {
-      refuseIfInUse(context);
-      if (transfer.stage() != Transfer.Stage.LEFTOVER) {
+      Directories directories = new Directories(context, transfer.source());
+      directories.requireUnnamed(transfer.oldDirectories());
+      if (transfer.kind() == Transfer.Kind.MOVE) {
         requireOtherCopy(context);
       }
       context.save(transfer.at(Transfer.Stage.LEFTOVER));
       progress.at("deleting the old copy");
       try {
-        context
-            .remote()
-            .run(
-                node.get(),
-                "deleting the unused copy of a volume",
-                "volumes/delete",
-                transfer.oldDirectories(),
-                Duration.ofHours(12));
+        directories.delete(transfer.oldDirectories());
       } catch (Failure.Unreachable unreachable) {
         if (transfer.kind() == Transfer.Kind.MOVE) {
           throw unreachable;
@@ -83,11 +72,7 @@ public record DeleteCopy(Transfer transfer) implements VolumeAction {
     ClusterVolumes volumes = context.volumes();
     for (Volume volume :
         claims().stream().flatMap(claim -> volumes.find(claim).stream()).toList()) {
-      Optional<NodeSpec> node = context.node(volume.node());
-      if (node.isEmpty()
-          || Disk.query(context.remote(), node.get(), List.of(volume.local().path()))
-              .identities()
-              .contains("")) {
+      if (!new Directories(context, volume.node()).has(List.of(volume.local().path()))) {
         throw new Failure.Refused(
             VolumeError.VOLUME_COPY_KEPT,
             volume.claim().toString(),
@@ -97,24 +82,6 @@ public record DeleteCopy(Transfer transfer) implements VolumeAction {
             Message.of(
                 "Mount the disk of that node, or return to the other copy with %s.",
                 mainstay("volumes undo " + volume.claim())));
-      }
-    }
-  }
-
-  /** A person or a restore of etcd may have brought the old volume back. */
-  private void refuseIfInUse(VolumeContext context) {
-    for (JsonNode object :
-        context.lists().items(ApiRequest.get(ApiKind.PERSISTENT_VOLUME.path("")))) {
-      LocalVolume volume = new LocalVolume(object);
-      if (List.of("", transfer.source()).contains(volume.node())
-          && transfer.oldDirectories().stream()
-              .anyMatch(old -> (volume.path() + "/").startsWith(old + "/"))) {
-        throw new Failure.Refused(
-            VolumeError.VOLUME_COPY_KEPT,
-            ClaimName.join(claims()),
-            "%s was not deleted, because the PersistentVolume %s uses it"
-                .formatted(volume.path(), volume.name()),
-            "Delete that volume first, if you no longer need it.");
       }
     }
   }

@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.PersistentVolumes;
@@ -16,6 +17,7 @@ import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -23,14 +25,13 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Takes the volumes away from claims, and gives them others. A claim without its volume is {@code
- * Lost}: its running containers continue, but no new pod can start. It binds again to a volume with
+ * Takes the volumes away from claims, and gives them others. Without its volume, the running
+ * containers of a claim continue, but no new pod can start. The claim binds again to a volume with
  * the same name and its UID.
  */
 public record Rebind(VolumeContext context) {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final String POLICY = "persistentVolumeReclaimPolicy";
 
   /** Whether a claim has its new volume, so that a pod may have changed the new data. */
   public boolean hasSwitched(Transfer transfer) throws InterruptedException {
@@ -60,18 +61,34 @@ public record Rebind(VolumeContext context) {
 
   /** Deletes the old volumes, but not their data. */
   public void hold(Transfer transfer) throws InterruptedException {
-    List<LocalVolume> old = oldVolumes(transfer);
-    for (LocalVolume volume : old) {
+    for (LocalVolume volume : oldVolumes(transfer)) {
       Optional<LocalVolume> live = live(volume);
       if (live.isPresent()) {
         requireSamePlace(volume, live.get());
-        context.change(List.of(setPolicy(volume, "Retain")));
-        delete(volume);
+        withdraw(volume);
       }
     }
-    for (LocalVolume volume : old) {
-      awaitClaim(volume, "Lost");
+  }
+
+  /** Deletes a volume, but not its data. */
+  public void withdraw(LocalVolume volume) throws InterruptedException {
+    context.change(List.of(setPolicy(volume, "Retain")), 404);
+    delete(volume);
+  }
+
+  /** The same transfer with the reclaim policies that its old volumes have now. */
+  Transfer withLivePolicies(Transfer transfer) throws InterruptedException {
+    List<Transfer.Item> items = new ArrayList<>();
+    for (Transfer.Item item : transfer.items()) {
+      items.add(
+          live(item.old())
+              .map(live ->
+                  item.with(
+                      PersistentVolumes.withReclaimPolicy(
+                          item.volume(), PersistentVolumes.reclaimPolicy(live))))
+              .orElse(item));
     }
+    return transfer.with(items);
   }
 
   /** Gives the claims their old volumes again. */
@@ -84,26 +101,51 @@ public record Rebind(VolumeContext context) {
 
   /** Gives the claims their new volumes. */
   void bindNew(Transfer transfer) throws InterruptedException {
-    bind(transfer.items().stream().map(item -> new LocalVolume(transfer.next(item))).toList());
-    for (Transfer.Item item : transfer.items()) {
-      if (item.origin().filter(Transfer.Origin::createsClaim).isPresent()) {
-        context.change(
-            List.of(
-                ApiRequest.send(
-                    "POST",
-                    ApiKind.CLAIM.path(item.old().namespace()),
-                    PersistentVolumes.claimFor(item.old()))),
-            409);
-        awaitClaim(item.old(), "Bound");
-      }
+    bind(transfer.newVolumes());
+  }
+
+  /** Creates the claims that a restore has announced. */
+  void createClaims(Transfer transfer) throws InterruptedException {
+    for (Transfer.Item item : transfer.only(Transfer.Item::createsClaim).items()) {
+      createClaim(item, false);
+      awaitBound(item.old());
+    }
+  }
+
+  /** Throws {@link Failure.Refused} if the API server would not create one of these claims. */
+  public void requireClaimsAdmitted(Transfer transfer) throws InterruptedException {
+    for (Transfer.Item item : transfer.only(Transfer.Item::createsClaim).items()) {
+      createClaim(item, true);
+    }
+  }
+
+  private void createClaim(Transfer.Item item, boolean isDryRun) throws InterruptedException {
+    if (context.find(item.claim().path()).isPresent()) {
+      return;
+    }
+    ApiRequest create =
+        ApiRequest.send(
+            "POST",
+            ApiKind.CLAIM.path(item.old().namespace()),
+            PersistentVolumes.claimFor(item.old()));
+    ApiResponse response =
+        context.write(List.of(isDryRun ? create.with("dryRun", "All") : create)).getFirst();
+    if (!response.isSuccess() && !response.isConflict()) {
+      throw new Failure.Refused(
+          VolumeError.VOLUME_TRANSFER_FAILED,
+          item.claim().toString(),
+          "the claim cannot be created: " + response.message(),
+          Message.of(
+              "Fix the cause, then run the same command again. If the restore has begun, %s cancels"
+                  + " it.",
+              mainstay("volumes undo " + item.claim())));
     }
   }
 
   /** A volume that does not bind would be released, so it has {@code Retain} until it is bound. */
   private void bind(List<LocalVolume> volumes) throws InterruptedException {
     for (LocalVolume volume : volumes) {
-      ObjectNode retained = (ObjectNode) volume.object().deepCopy();
-      retained.withObject("/spec").put(POLICY, "Retain");
+      JsonNode retained = PersistentVolumes.withReclaimPolicy(volume.object(), "Retain");
       ApiRequest create = ApiRequest.send("POST", ApiKind.PERSISTENT_VOLUME.path(""), retained);
       if (context.write(List.of(create)).getFirst().isSuccess()) {
         continue;
@@ -116,10 +158,8 @@ public record Rebind(VolumeContext context) {
       }
     }
     for (LocalVolume volume : volumes) {
-      if (volume.claimUid().isEmpty() || awaitClaim(volume, "Bound")) {
-        context.change(
-            List.of(
-                setPolicy(volume, volume.object().path("spec").path(POLICY).asString("Retain"))));
+      if (volume.claimUid().isEmpty() || awaitBound(volume)) {
+        context.change(List.of(setPolicy(volume, PersistentVolumes.reclaimPolicy(volume))));
       }
     }
   }
@@ -145,25 +185,32 @@ public record Rebind(VolumeContext context) {
   }
 
   /** False if the claim was deleted. A stop does not end this wait, because the pods are down. */
-  private boolean awaitClaim(LocalVolume volume, String phase) throws InterruptedException {
-    if (volume.claimUid().isEmpty() && phase.equals("Lost")) {
-      return false;
-    }
+  private boolean awaitBound(LocalVolume volume) throws InterruptedException {
     return Wait.upTo(TIMEOUT)
         .every(PAUSE)
         .<Boolean>until(() -> {
           Optional<JsonNode> claim = claim(volume);
-          String current = claim.map(found -> Fields.text(found, "/status/phase")).orElse(phase);
-          if (current.equals("Lost") && phase.equals("Bound")) {
-            wakeController(volume, claim.orElseThrow());
+          if (claim.isEmpty()) {
+            return Wait.done(false);
           }
-          return current.equals(phase) ? Wait.done(claim.isPresent()) : Wait.pending(current);
+          String phase = Fields.text(claim.get(), "/status/phase");
+          if (phase.equals("Lost")) {
+            wakeController(volume, claim.get());
+          }
+          // The add-on keeps a claim Bound while it has no volume.
+          String current =
+              phase.equals("Bound")
+                  ? live(volume)
+                      .map(found -> Fields.text(found.object(), "/status/phase"))
+                      .orElse("Lost")
+                  : phase;
+          return current.equals("Bound") ? Wait.done(true) : Wait.pending(current);
         })
         .orThrow(current ->
             new Failure.Failed(
                 VolumeError.VOLUME_TRANSFER_FAILED,
                 volume.claim(),
-                "the claim is still %s instead of %s".formatted(current, phase),
+                "the claim is still %s instead of Bound".formatted(current),
                 Message.of(
                     "No data was deleted. Check the controller manager with %s, then run the same"
                         + " command again.",
@@ -202,9 +249,9 @@ public record Rebind(VolumeContext context) {
   }
 
   private static ApiRequest setPolicy(LocalVolume volume, String policy) {
-    ObjectNode patch = JsonMapper.shared().createObjectNode();
-    patch.putObject("spec").put(POLICY, policy);
-    return ApiRequest.merge(path(volume), patch);
+    return ApiRequest.merge(
+        path(volume),
+        PersistentVolumes.withReclaimPolicy(JsonMapper.shared().createObjectNode(), policy));
   }
 
   private static String path(LocalVolume volume) {

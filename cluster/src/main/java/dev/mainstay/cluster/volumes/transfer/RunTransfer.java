@@ -9,12 +9,17 @@ import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
+import dev.mainstay.cluster.volumes.disks.Directories;
+import dev.mainstay.cluster.volumes.disks.NodeDisks;
+import dev.mainstay.cluster.volumes.disks.VolumeDirectory;
 import dev.mainstay.cluster.volumes.placement.Scheduling;
+import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -26,7 +31,7 @@ import tools.jackson.databind.JsonNode;
  * 1. Record the transfer, and fill the new directories while the pods run.
  * 2. Check again that the pods can be evicted, and can run on the target.
  * 3. Take the volumes away from the claims, stop the pods, and copy the rest.
- * 4. Create the new volumes.
+ * 4. Mark the new directories as current, create the new volumes, and set the old directories aside.
  * 5. Wait for a ready pod. Then delete the old directories of a move, or record them as kept.
  * </pre>
  *
@@ -53,6 +58,8 @@ public record RunTransfer(VolumeContext context, Duration timeout) {
         rebind.bindNew(begun);
       }
     }
+    retireOld(transfer, progress);
+    rebind.createClaims(transfer);
     finish(context.save(transfer.at(Transfer.Stage.BOUND)), progress);
   }
 
@@ -62,6 +69,7 @@ public record RunTransfer(VolumeContext context, Duration timeout) {
     Transfer copying = hasSource ? rollBack(begun) : context.save(begun);
     requireClaims(copying);
     new Rebind(context).requireAdmission(copying);
+    markIncomplete(copying);
     fill.prepare(progress);
     beforeStop.run();
     ClaimPods pods = new ClaimPods(context, copying);
@@ -78,7 +86,38 @@ public record RunTransfer(VolumeContext context, Duration timeout) {
           "the run was stopped before any pod was stopped",
           "Run the same command again to resume.");
     }
-    return copying.awaitingPod(wasReady || copying.awaitsPod());
+    if (copying.usesCopies()) {
+      new Directories(context, copying.target()).describe(copying.newVolumes());
+    }
+    return new Rebind(context)
+        .withLivePolicies(copying)
+        .awaitingPod(wasReady || copying.awaitsPod());
+  }
+
+  /** A record from a backup of etcd can name a directory that has long been in use. */
+  private void markIncomplete(Transfer transfer) throws InterruptedException {
+    if (transfer.usesCopies()) {
+      return;
+    }
+    Directories target = new Directories(context, transfer.target());
+    NodeDisks disks = target.scan(transfer.newDirectories());
+    List<LocalVolume> unused =
+        transfer.newVolumes().stream()
+            .filter(volume ->
+                disks.anywhere(volume.path()).flatMap(VolumeDirectory::activated).isEmpty())
+            .toList();
+    if (transfer.kind() == Transfer.Kind.MOVE && unused.size() < transfer.items().size()) {
+      throw new Failure.Refused(
+          VolumeError.VOLUME_DATA_OUTDATED,
+          ClaimName.join(transfer.claims()),
+          "the directory on "
+              + context.shortName(transfer.target())
+              + " has been in use, so the move would overwrite newer data",
+          Message.of(
+              "Run %s to end the move. It keeps that directory as a copy.",
+              mainstay("volumes undo " + transfer.claims().getFirst())));
+    }
+    target.markIncomplete(unused, transfer.kind());
   }
 
   private Transfer switchOver(Transfer prepared, Fill fill, Progress progress)
@@ -93,6 +132,7 @@ public record RunTransfer(VolumeContext context, Duration timeout) {
       progress.at("finishing the copy");
       fill.finish();
       progress.at("binding the claims on " + context.shortName(switching.target()));
+      new Directories(context, switching.target()).activate(switching.newDirectories());
       rebind.bindNew(switching);
       return switching;
     } catch (Failure failed) {
@@ -114,8 +154,75 @@ public record RunTransfer(VolumeContext context, Duration timeout) {
       if (transfer.kind() == Transfer.Kind.MOVE) {
         uncordon(transfer.source());
       }
+      deactivate(transfer);
     }
     return context.save(transfer.at(Transfer.Stage.COPYING));
+  }
+
+  /** Takes back the mark of the new directories, but only if the old ones have the data. */
+  private void deactivate(Transfer transfer) throws InterruptedException {
+    for (Transfer.Item item : transfer.items()) {
+      // The provisioner deletes the new volume with its claim, so a pod may have used it after all.
+      if (new Rebind(context).claim(item.old()).isEmpty()) {
+        return;
+      }
+    }
+    try {
+      if (transfer.oldDirectories().isEmpty()
+          || context.node(transfer.target()).isEmpty()
+          || !new Directories(context, transfer.source()).has(transfer.oldDirectories())) {
+        return;
+      }
+      Directories target = new Directories(context, transfer.target());
+      if (transfer.usesCopies()) {
+        target.retire(transfer.newDirectories(), transfer);
+      } else {
+        target.markIncomplete(transfer.newVolumes(), transfer.kind());
+      }
+    } catch (Failure.Unreachable unreachable) {
+      // A move needs both nodes anyway, and would later take the mark for a sign of newer data.
+      if (transfer.kind() == Transfer.Kind.MOVE) {
+        throw unreachable;
+      }
+    }
+  }
+
+  /**
+   * No volume from a backup of etcd may find the outdated data. An apply repeats this if it fails.
+   */
+  void retireOld(Transfer transfer, Progress progress) throws InterruptedException {
+    if (transfer.usesCopies()) {
+      context.forgetCopies(transfer.target(), transfer.newDirectories());
+    }
+    if (transfer.kind().followsLoss() || context.node(transfer.source()).isEmpty()) {
+      return;
+    }
+    try {
+      new Directories(context, transfer.source()).retire(transfer.replacedDirectories(), transfer);
+    } catch (Failure.Unreachable | Failure.Failed unavailable) {
+      progress.warn("the old directory is still in its place: " + unavailable.what());
+    }
+  }
+
+  /** Ends a transfer that has switched. Its record stays for the old directories that may exist. */
+  void keepOld(Transfer transfer) throws InterruptedException {
+    List<String> kept = new ArrayList<>(transfer.replacedDirectories());
+    if (context.node(transfer.source()).isPresent()) {
+      try {
+        NodeDisks disks = new Directories(context, transfer.source()).scan(kept);
+        kept.removeIf(path -> disks.anywhere(path).isEmpty());
+      } catch (Failure.Unreachable | Failure.Failed _) {
+        // They may exist.
+      }
+    } else if (transfer.kind() != Transfer.Kind.RECOVERY) {
+      kept.clear();
+    }
+    Transfer rest = transfer.at(Transfer.Stage.KEPT).only(item -> kept.contains(item.old().path()));
+    if (rest.items().isEmpty()) {
+      context.forget(transfer);
+    } else {
+      context.save(rest);
+    }
   }
 
   /** An apply cordons the source before it stops the pods. */
@@ -159,8 +266,7 @@ public record RunTransfer(VolumeContext context, Duration timeout) {
   private void finish(Transfer transfer, Progress progress) throws InterruptedException {
     boolean isMove = transfer.kind() == Transfer.Kind.MOVE;
     progress.at("waiting for a ready pod");
-    boolean isProven = transfer.awaitsPod() && new ClaimPods(context, transfer).awaitReady(timeout);
-    if (transfer.awaitsPod() && !isProven) {
+    if (transfer.awaitsPod() && !new ClaimPods(context, transfer).awaitReady(timeout)) {
       String claim = transfer.claims().getFirst().toString();
       if (isMove) {
         throw new Failure.Failed(
@@ -176,14 +282,9 @@ public record RunTransfer(VolumeContext context, Duration timeout) {
       progress.warn("no pod of " + claim + " has become ready yet");
     }
     if (isMove) {
-      new DeleteCopy(isProven ? transfer.at(Transfer.Stage.LEFTOVER) : transfer)
-          .run(context, progress);
-    } else if (transfer.kind().followsLoss()
-        || transfer.oldDirectories().isEmpty()
-        || context.node(transfer.source()).isEmpty()) {
-      context.forget(transfer);
+      new DeleteCopy(transfer).run(context, progress);
     } else {
-      context.save(transfer.at(Transfer.Stage.KEPT));
+      keepOld(transfer);
     }
   }
 }

@@ -1,5 +1,5 @@
 # Stops managing this node. Everything that the cluster needs to run stays. $1: its role.
-# Needs: adoption/plain certificates/recovery-token clients failover/remove leftovers network/firewall/remove ownership proxy step-lock units volumes/backup/remove
+# Needs: adoption/plain certificates/recovery-token clients failover/remove leftovers network/firewall/remove ownership proxy step-lock units volumes/backup/remove volumes/disks/remove
 one_at_a_time
 [ "$1" != master ] || kubectl_here --request-timeout 20s -n kube-system delete configmap mainstay --ignore-not-found > /dev/null
 for name in etcd-backup renewal defrag metrics repair shutdown; do
@@ -11,6 +11,7 @@ rm -f /etc/systemd/system/kubelet.service.d/20-mainstay-start.conf /etc/mainstay
 remove_firewall
 remove_failover
 remove_volume_tools
+remove_volume_cleanup
 # A controller that still runs creates these again, so the last master's deletion counts.
 if [ "$1" = master ]; then
   kubectl_here --request-timeout 20s -n kube-node-lease delete --ignore-not-found {cluster,}role{,binding}/mainstay:node-controller > /dev/null

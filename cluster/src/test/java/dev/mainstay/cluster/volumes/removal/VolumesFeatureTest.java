@@ -39,7 +39,11 @@ final class VolumesFeatureTest {
   private static final List<VolumePlan.Part> ONE =
       List.of(
           new VolumePlan.Part(
-              "w2", "save it", "", Disruption.NODE, new RecoverVolumes(CLAIMS, Duration.ZERO)));
+              "w2",
+              "save it",
+              "",
+              Disruption.NODE,
+              new RecoverVolumes(CLAIMS, Duration.ZERO, false)));
 
   @TempDir private Path directory;
 
@@ -76,7 +80,7 @@ final class VolumesFeatureTest {
   void aNodeIsDrainedOnlyAfterItsVolumesHaveMoved() {
     assertThat(
             Plans.waits(
-                plan(true, new VolumeSteps(ONE, List.of(), List.of())),
+                plan(true, new VolumeSteps(ONE, List.of(), List.of(), List.of())),
                 "nodes/drain/w2",
                 "volumes/move/shop/data"))
         .isTrue();
@@ -85,7 +89,7 @@ final class VolumesFeatureTest {
   /** The taint of the Node is the evidence of the power-off. */
   @Test
   void aDeadNodeIsDeletedBetweenTheReleaseAndTheRecoveryOfItsVolumes() {
-    Plan<Action> plan = plan(false, new VolumeSteps(List.of(), ONE, ONE));
+    Plan<Action> plan = plan(false, new VolumeSteps(List.of(), ONE, ONE, List.of()));
 
     assertThat(Plans.waits(plan, "nodes/delete/w2", "volumes/release/shop/data")).isTrue();
     assertThat(Plans.waits(plan, "volumes/recover/shop/data", "nodes/delete/w2")).isTrue();

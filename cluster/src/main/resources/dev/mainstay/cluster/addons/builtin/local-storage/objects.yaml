@@ -19,10 +19,35 @@ apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
   name: local-path
-  annotations: {storageclass.kubernetes.io/is-default-class: {{ quote .Values.defaultClass }}}
+  annotations:
+    storageclass.kubernetes.io/is-default-class: {{ quote .Values.defaultClass }}
+    # The kubelet would create the directory of a hostPath volume, so a pod could start without its data.
+    defaultVolumeType: local
 provisioner: rancher.io/local-path
 volumeBindingMode: WaitForFirstConsumer
 reclaimPolicy: {{ .Values.reclaimPolicy }}
+---
+# A claim has no volume for a moment while it moves. An operator that saw it as Lost would give up its data. Pods wait all the same.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: mainstay-local-storage
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [persistentvolumeclaims/status]}]
+  validations:
+    - expression: >-
+        object.status.?phase.orValue('') != 'Lost' || oldObject.status.?phase.orValue('') == 'Lost' ||
+        (object.spec.?storageClassName.orValue('') != 'local-path' &&
+        object.metadata.?annotations[?'volume.kubernetes.io/storage-provisioner'].orValue('') != 'rancher.io/local-path')
+      message: Mainstay binds this claim to its data again. Run mainstay status if its pods keep waiting.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: mainstay-local-storage
+spec: {policyName: mainstay-local-storage, validationActions: [Deny]}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -30,11 +55,13 @@ metadata:
   name: local-path-config
 data:
   config.json: {{ dict "nodePathMap" (list (dict "node" "DEFAULT_PATH_FOR_NON_LISTED_NODES" "paths" (list .Values.path))) | toJson | quote }}
-  # A pod may run as any user, and must be able to write to its volume.
+  # A pod may run as any user, and must be able to write to its volume. A full disk has no room to create .deleted later.
   setup: |
+    set -e
     mkdir -p -m 777 "$VOL_DIR"
-  teardown: |
-    rm -rf "${VOL_DIR:?}"
+    mkdir -p -m 700 "${VOL_DIR%/*}/.deleted" "${VOL_DIR%/*}/.mainstay"
+    echo "capacity $VOL_SIZE_BYTES" > "${VOL_DIR%/*}/.mainstay/${VOL_DIR##*/}"
+  teardown: "@TEARDOWN@"
   helperPod.yaml: |
     apiVersion: v1
     kind: Pod

@@ -1,0 +1,161 @@
+package dev.mainstay.cluster.volumes.simulation;
+
+import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.volumes.VolumePlan;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.volumes.restore.RestoreRequest;
+import dev.mainstay.cluster.volumes.repair.PlanRepairs;
+import tools.jackson.databind.node.ObjectNode;
+import dev.mainstay.model.KubernetesName;
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.controller.volumes.LocalVolume;
+import java.nio.file.Path;
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.Architecture;
+import dev.mainstay.cluster.nodes.data.FindNodeData;
+import dev.mainstay.controller.volumes.Snapshot;
+import dev.mainstay.engine.Step;
+import dev.mainstay.cluster.volumes.restore.PlanRestores;
+import dev.mainstay.cluster.volumes.repair.Repair;
+import dev.mainstay.bundle.addons.AddonSupply;
+import dev.mainstay.cluster.volumes.transfer.ChooseCopy;
+import dev.mainstay.cluster.volumes.status.DiskHealth;
+import java.util.stream.Stream;
+import dev.mainstay.cluster.volumes.ClaimName;
+import java.util.Map;
+import java.util.Set;
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.volumes.copies.Inventory;
+import dev.mainstay.bundle.addons.Pack;
+import dev.mainstay.cluster.volumes.status.VolumeHealth;
+import dev.mainstay.cluster.volumes.move.PlanMoves;
+import dev.mainstay.model.ClusterSpec;
+import java.util.Optional;
+import java.time.Duration;
+import dev.mainstay.cluster.volumes.VolumeAction;
+import java.util.List;
+
+/**
+ * Runs the real plans of the commands in a {@link World}.
+ *
+ * @param timeout the limit of each wait for pods
+ */
+record Commands(World world, ClusterSpec spec, Duration timeout) {
+  /** A run without a fault must not time out, even on a busy machine. */
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  /** A run with a fault may wait for a stopped node, and may fail at any point. */
+  static final Duration FAULT_TIMEOUT = Duration.ofMillis(400);
+
+  private record Tools() implements AddonSupply {
+    @Override
+    public Path rsync(Architecture architecture) {
+      return Path.of("/dev/null");
+    }
+
+    @Override
+    public Path helm() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Path chart(String key, AddonSource.RemoteChart chart) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Path manifests(String key, AddonSource.RemoteManifests manifests) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Bundle extend(Bundle bundle, ClusterSpec spec, Set<Pack> additional) {
+      return bundle;
+    }
+
+    @Override
+    public PackContents contents(Pack pack, Architecture architecture) {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+
+  Commands(World world) {
+    this(world, World.SPEC, TIMEOUT);
+  }
+
+  static ClaimName claim(String name) {
+    return new ClaimName("shop", name);
+  }
+
+  VolumeContext context() {
+    return world.context(spec);
+  }
+
+  Inventory inventory() throws InterruptedException {
+    return Inventory.query(context());
+  }
+
+  /** Returns the descriptions of the steps. */
+  List<String> run(VolumePlan plan) throws InterruptedException {
+    for (Step<Action> step : plan.plan().steps()) {
+      ((VolumeAction) step.action()).run(context(), _ -> {});
+    }
+    return plan.plan().steps().stream().map(Step::what).toList();
+  }
+
+  List<String> move(String name, String node) throws InterruptedException {
+    VolumeContext context = context();
+    return run(new PlanMoves(context, context.volumes(), new Tools(), timeout).toNode(claim(name), context.require(node)));
+  }
+
+  VolumePlan planRestore(RestoreRequest request) throws InterruptedException {
+    return new PlanRestores(context(), request, timeout).plan();
+  }
+
+  List<String> restore(String name, String backup, String copy) throws InterruptedException {
+    world.ledger.replaced.add("shop/" + name);
+    return run(planRestore(new RestoreRequest(List.of(claim(name)), backup, "", Optional.empty(), copy)));
+  }
+
+  List<String> undo(String name) throws InterruptedException {
+    world.ledger.replaced.add("shop/" + name);
+    return run(new ChooseCopy(context(), timeout).undo(claim(name)));
+  }
+
+  List<String> discard(String name, String copy) throws InterruptedException {
+    world.discarded.add("shop/" + name);
+    try {
+      return run(new ChooseCopy(context(), timeout).discard(claim(name), copy));
+    } finally {
+      world.discarded.clear();
+    }
+  }
+
+  /** The part of an apply that repairs volumes. */
+  List<String> apply() throws InterruptedException {
+    return run(VolumePlan.of("volumes/repair", "", new PlanRepairs(context(), inventory(), timeout).forApply(_ -> false, Set.of()).stream().map(Repair::part).toList()));
+  }
+
+  List<String> restoreEtcd(Map<String, Map<String, ObjectNode>> backup) throws InterruptedException {
+    world.api.restore(backup);
+    world.tick();
+    return world.has(World.Guard.FOLLOWING) ? run(new PlanRepairs(context(), inventory(), timeout).afterRestore()) : List.of();
+  }
+
+  Snapshot backUp(String name) {
+    LocalVolume volume = world.volume(name).orElseThrow();
+    return world.bucket.add(volume, SimulatedBucket.OURS, Optional.ofNullable(world.containers.get(name)).orElseThrow().directory().writes, world.now++);
+  }
+
+  /** What the gate finds on a node. */
+  List<Loss> losses(String node) throws InterruptedException {
+    return new FindNodeData(context()).on(new KubernetesName(World.nodeName(node)));
+  }
+
+  List<Problem> status() throws InterruptedException {
+    Inventory inventory = inventory();
+    return Stream.concat(new DiskHealth(context(), inventory).problems().stream(), new VolumeHealth(context()).problems(inventory.volumes()).stream()).toList();
+  }
+}
