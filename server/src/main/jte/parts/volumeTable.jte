@@ -20,7 +20,7 @@
         <td>@if(volume.bytes().isPresent())${Show.bytes(volume.bytes().get())} used, @endif${volume.capacity().isEmpty() ? "–" : volume.capacity() + " requested"}</td>
         <td>${volume.policy()}</td>
         <td>@template.parts.time(at = volume.lastBackup().map(backup -> Instant.parse(backup.time())), missing = "none") <span class="badge ${Show.tone(volume.backups())}">${volume.backups()}</span></td>
-        <td>@for(var copy : volume.copies())<div><code>${copy.node()}:${copy.path()}</code></div>@else–@endfor</td>
+        <td>@for(var copy : volume.copies())<div><code>${copy}</code></div>@else–@endfor</td>
       </tr>
     @endfor
   `)
