@@ -4,6 +4,7 @@ import dev.mainstay.cluster.volumes.backup.BackupInfo;
 import dev.mainstay.cluster.volumes.backup.VolumeBackups;
 import dev.mainstay.cluster.volumes.status.VolumeList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The output of the {@code volumes} commands. */
@@ -24,10 +25,23 @@ public final class VolumesJson {
       String backups,
       Optional<Backup> lastBackup,
       String transfer,
-      List<String> copies, List<Copy> copyDetails) {}
+      List<String> copies,
+      List<Copy> copyDetails) {
+    /** The checks that the console of 0.3.0 has stored have no {@code copyDetails}. */
+    public Volume {
+      copyDetails = Objects.requireNonNullElse(copyDetails, List.of());
+    }
+  }
 
   /** See {@link VolumeList.CopyInfo}. */
-  public record Copy(String id, String node, String path, String kind, String origin, String time, Optional<Long> bytes) {}
+  public record Copy(
+      String id,
+      String node,
+      String path,
+      String kind,
+      String origin,
+      String time,
+      Optional<Long> bytes) {}
 
   /** The output of {@code volumes backup} and {@code volumes backups}. */
   public record Backups(List<Backup> backups, List<ProblemJson> problems) {}
@@ -50,7 +64,17 @@ public final class VolumesJson {
                     one.lastBackup().map(VolumesJson::of),
                     one.transfer(),
                     one.copies().stream().map(copy -> copy.node() + ":" + copy.path()).toList(),
- one.copies().stream().map(copy -> new Copy(copy.id(), copy.node(), copy.path(), copy.kind(), copy.origin(), copy.time().toString(), copy.bytes())).toList()))
+                    one.copies().stream()
+                        .map(copy ->
+                            new Copy(
+                                copy.id(),
+                                copy.node(),
+                                copy.path(),
+                                copy.kind(),
+                                copy.origin(),
+                                copy.time().toString(),
+                                copy.bytes()))
+                        .toList()))
             .toList(),
         ProblemJson.of(list.problems()));
   }

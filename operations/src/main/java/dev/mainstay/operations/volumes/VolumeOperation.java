@@ -1,24 +1,21 @@
 package dev.mainstay.operations.volumes;
 
-import java.util.Set;
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.volumes.copies.Inventory;
-import dev.mainstay.cluster.nodes.gate.Consent;
-import dev.mainstay.cluster.volumes.repair.PlanRepairs;
-import dev.mainstay.model.Failure;
-import dev.mainstay.ssh.Shell;
-import dev.mainstay.cluster.nodes.gate.LossGate;
-
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.nodes.gate.Consent;
+import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.nodes.gate.LossGate;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumePlan;
+import dev.mainstay.cluster.volumes.copies.Inventory;
 import dev.mainstay.cluster.volumes.move.PlanMoves;
+import dev.mainstay.cluster.volumes.repair.PlanRepairs;
 import dev.mainstay.cluster.volumes.restore.PlanRestores;
 import dev.mainstay.cluster.volumes.restore.RestoreRequest;
 import dev.mainstay.cluster.volumes.transfer.ChooseCopy;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -26,9 +23,11 @@ import dev.mainstay.operations.run.PreparedPlan;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.SinglePlanOperation;
 import dev.mainstay.ssh.Hosts;
+import dev.mainstay.ssh.Shell;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Moves or restores volumes of the add-on local-storage, or chooses between their copies. */
 public final class VolumeOperation extends SinglePlanOperation {
@@ -37,7 +36,8 @@ public final class VolumeOperation extends SinglePlanOperation {
 
   private final Planner planner;
   private final Optional<String> danger;
-  private final Proposal.Wording wording; private final Set<String> accepted;
+  private final Proposal.Wording wording;
+  private final Set<String> accepted;
 
   private interface Planner {
     VolumePlan plan(VolumeContext context) throws InterruptedException;
@@ -48,12 +48,22 @@ public final class VolumeOperation extends SinglePlanOperation {
       String command,
       Planner planner,
       Optional<String> danger,
-      Proposal.Wording wording) { this(cluster, command, planner, danger, wording, Set.of()); }
+      Proposal.Wording wording) {
+    this(cluster, command, planner, danger, wording, Set.of());
+  }
 
- private VolumeOperation(ManagedCluster cluster, String command, Planner planner, Optional<String> danger, Proposal.Wording wording, Set<String> accepted) { super(cluster, "volumes " + command);
+  private VolumeOperation(
+      ManagedCluster cluster,
+      String command,
+      Planner planner,
+      Optional<String> danger,
+      Proposal.Wording wording,
+      Set<String> accepted) {
+    super(cluster, "volumes " + command);
     this.planner = planner;
     this.danger = danger;
-    this.wording = wording; this.accepted = Set.copyOf(accepted);
+    this.wording = wording;
+    this.accepted = Set.copyOf(accepted);
   }
 
   /** Moves {@code claim}, and the other volumes of its pods, to {@code node}. */
@@ -74,17 +84,37 @@ public final class VolumeOperation extends SinglePlanOperation {
             mainstay("volumes move " + claim + " --to " + node)));
   }
 
-  /** {@code accepted} are the existing claims whose data the backup of another claim may replace. */
-  public static VolumeOperation restore(ManagedCluster cluster, RestoreRequest request, Duration timeout, Set<String> accepted) {
-    return new VolumeOperation(cluster, "restore", context -> new PlanRestores(context, request, timeout).plan(),
-        Optional.of("The pods of these claims get the data that the plan names, without anything that was written later."),
-        new Proposal.Wording(Message.from("No claim is left to restore."), Message.from("The volumes are restored."), request.command()), accepted);
+  /**
+   * {@code accepted} are the existing claims whose data the backup of another claim may replace.
+   */
+  public static VolumeOperation restore(
+      ManagedCluster cluster, RestoreRequest request, Duration timeout, Set<String> accepted) {
+    return new VolumeOperation(
+        cluster,
+        "restore",
+        context -> new PlanRestores(context, request, timeout).plan(),
+        Optional.of(
+            "The pods of these claims get the data that the plan names, without anything that was"
+                + " written later."),
+        new Proposal.Wording(
+            Message.from("No claim is left to restore."),
+            Message.from("The volumes are restored."),
+            request.command()),
+        accepted);
   }
 
   /** Binds each claim to its newest data after a restore of etcd. */
   public static VolumeOperation follow(ManagedCluster cluster) {
-    return new VolumeOperation(cluster, "follow", context -> new PlanRepairs(context, Inventory.query(context), DEFAULT_TIMEOUT).afterRestore(), Optional.empty(),
-        new Proposal.Wording(Message.from("No volume differs from the backup of etcd."), Message.from("Each volume has its newest data."), mainstay("apply")));
+    return new VolumeOperation(
+        cluster,
+        "follow",
+        context ->
+            new PlanRepairs(context, Inventory.query(context), DEFAULT_TIMEOUT).afterRestore(),
+        Optional.empty(),
+        new Proposal.Wording(
+            Message.from("No volume differs from the backup of etcd."),
+            Message.from("Each volume has its newest data."),
+            mainstay("apply")));
   }
 
   /** Cancels an unfinished transfer, or returns to the data that a transfer has kept. */
@@ -100,11 +130,18 @@ public final class VolumeOperation extends SinglePlanOperation {
 
   /** Deletes the copy {@code id} of {@code claim}, or all its copies if that is empty. */
   public static VolumeOperation discard(ManagedCluster cluster, ClaimName claim, String id) {
-    return new VolumeOperation(cluster, "discard", context -> new ChooseCopy(context, DEFAULT_TIMEOUT).discard(claim, id),
+    return new VolumeOperation(
+        cluster,
+        "discard",
+        context -> new ChooseCopy(context, DEFAULT_TIMEOUT).discard(claim, id),
         Optional.of("This permanently deletes the copies of " + claim + " that the plan names."),
-        new Proposal.Wording(Message.of("%s has no unused copy.", claim),
-            id.isEmpty() ? Message.of("The unused copies of %s are discarded.", claim) : Message.of("The copy %s of %s is discarded.", id, claim),
-            mainstay("volumes discard " + claim + (id.isEmpty() ? "" : " --copy " + Shell.word(id)))));
+        new Proposal.Wording(
+            Message.of("%s has no unused copy.", claim),
+            id.isEmpty()
+                ? Message.of("The unused copies of %s are discarded.", claim)
+                : Message.of("The copy %s of %s is discarded.", id, claim),
+            mainstay(
+                "volumes discard " + claim + (id.isEmpty() ? "" : " --copy " + Shell.word(id)))));
   }
 
   @Override
@@ -113,15 +150,25 @@ public final class VolumeOperation extends SinglePlanOperation {
   }
 
   @Override
-  protected PreparedPlan prepare(ManagedCluster cluster, Hosts hosts, Consent.Level consent) throws InterruptedException {
-    VolumePlan plan = planner.plan(VolumeContext.of(cluster.spec(), new RemoteScripts(hosts), cluster.clock()));
-    Optional<Failure> refusal = new LossGate(new Consent(consent, Set.of(), accepted, false)).refusal(plan.losses(), wording.resume().arguments());
+  protected PreparedPlan prepare(ManagedCluster cluster, Hosts hosts, Consent.Level consent)
+      throws InterruptedException {
+    VolumePlan plan =
+        planner.plan(VolumeContext.of(cluster.spec(), new RemoteScripts(hosts), cluster.clock()));
+    Optional<Failure> refusal =
+        new LossGate(new Consent(consent, Set.of(), accepted, false))
+            .refusal(plan.losses(), wording.resume().arguments());
     if (refusal.isPresent()) {
       throw refusal.get();
     }
     return PreparedPlan.of(
         new Proposal(
-            cluster.spec(), plan.plan(), List.of(), List.of(), plan.notes(), Loss.danger(plan.losses()).or(() -> danger), wording),
+            cluster.spec(),
+            plan.plan(),
+            plan.losses().stream().map(Loss::warning).toList(),
+            List.of(),
+            plan.notes(),
+            Loss.danger(plan.losses()).or(() -> danger),
+            wording),
         (listeners, stop) ->
             plan.run(
                 VolumeContext.of(cluster.spec(), new RemoteScripts(hosts, stop), cluster.clock()),

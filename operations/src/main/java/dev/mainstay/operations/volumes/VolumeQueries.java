@@ -9,13 +9,19 @@ import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.SharedHistory;
 import dev.mainstay.ssh.Hosts;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Lists volumes, and creates and lists their backups. None of this takes the cluster lock. */
 public record VolumeQueries(ManagedCluster cluster) {
   /** See {@link VolumeList#query}. */
   public VolumeList list(boolean measures) throws InterruptedException {
+    return list(_ -> measures);
+  }
+
+  /** The same with the sizes of only the {@code measured} claims. */
+  public VolumeList list(Predicate<ClaimName> measured) throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
-      return VolumeList.query(context(hosts), measures);
+      return VolumeList.query(context(hosts), measured);
     }
   }
 

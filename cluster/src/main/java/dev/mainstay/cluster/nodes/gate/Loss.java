@@ -72,6 +72,21 @@ public record Loss(String name, String what, Optional<NodeName> node, boolean ne
         .map(all -> "This data is lost: " + all + ".");
   }
 
+  /**
+   * The sorted names of the losses in the {@link #danger} of a plan that has these {@code
+   * warnings}.
+   */
+  public static List<String> names(String danger, List<Problem> warnings) {
+    return warnings.stream()
+        .filter(warning ->
+            warning.code() == LossError.DATA_WILL_BE_LOST
+                && danger.contains(warning.what().replaceFirst("^this data is lost: ", "")))
+        .map(Problem::where)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   /** The warning in a plan. */
   public Problem warning() {
     return Problem.warning(

@@ -1,9 +1,8 @@
 package dev.mainstay.cluster.volumes.status;
 
-import dev.mainstay.cluster.remote.QueryError;
-import dev.mainstay.model.Message;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.ClusterVolumes;
 import dev.mainstay.cluster.volumes.Disk;
@@ -14,6 +13,7 @@ import dev.mainstay.cluster.volumes.backup.BackupInfo;
 import dev.mainstay.cluster.volumes.copies.Copy;
 import dev.mainstay.cluster.volumes.copies.Inventory;
 import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -73,8 +74,8 @@ public record VolumeList(List<Entry> volumes, List<Problem> problems) {
       Instant time,
       Optional<Long> bytes) {}
 
-  /** With {@code measures}, each node also adds up the files of its volumes. That can be slow. */
-  public static VolumeList query(VolumeContext context, boolean measures)
+  /** The nodes also add up the files of the {@code measured} claims. That can be slow. */
+  public static VolumeList query(VolumeContext context, Predicate<ClaimName> measured)
       throws InterruptedException {
     Inventory inventory = Inventory.query(context);
     ClusterVolumes all = inventory.volumes();
@@ -82,11 +83,15 @@ public record VolumeList(List<Entry> volumes, List<Problem> problems) {
     BackupHealth backups = new BackupHealth(context);
     List<LocalVolume> present =
         all.local().stream()
-            .filter(volume -> measures && inventory.directory(volume).isPresent())
+            .filter(volume ->
+                measured.test(ClaimName.of(volume)) && inventory.directory(volume).isPresent())
             .toList();
     Map<LocalVolume, Long> sizes =
         Disk.measure(context, present, LocalVolume::node, LocalVolume::path, Disk.WHOLE);
-    Map<Copy, Long> copySizes = measures ? Copy.measure(context, inventory.copies()) : Map.of();
+    Map<Copy, Long> copySizes =
+        Copy.measure(
+            context,
+            inventory.copies().stream().filter(copy -> measured.test(copy.claim())).toList());
     List<Entry> entries = new ArrayList<>();
     for (ClaimName claim :
         Stream.of(
@@ -128,11 +133,18 @@ public record VolumeList(List<Entry> volumes, List<Problem> problems) {
                   .toList()));
     }
     entries.sort(Comparator.comparing(Entry::claim));
-    List<Problem> problems =
-        new ArrayList<>(new DiskHealth(context, inventory).problems());
+    List<Problem> problems = new ArrayList<>(new DiskHealth(context, inventory).problems());
     problems.addAll(health.problems(all));
-    inventory.unknown().stream().sorted().filter(node -> !inventory.unreadable().contains(node))
-        .forEach(node -> problems.add(Problem.warning(QueryError.OBSERVATION_FAILED, context.shortName(node), "does not respond, so the list may lack copies that it has", Message.of("Run %s to find the cause.", mainstay("status")))));
+    inventory.unknown().stream()
+        .sorted()
+        .filter(node -> !inventory.unreadable().contains(node))
+        .forEach(node ->
+            problems.add(
+                Problem.warning(
+                    QueryError.OBSERVATION_FAILED,
+                    context.shortName(node),
+                    "does not respond, so the list may lack copies that it has",
+                    Message.of("Run %s to find the cause.", mainstay("status")))));
     return new VolumeList(entries, problems);
   }
 }
