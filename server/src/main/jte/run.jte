@@ -37,6 +37,16 @@
   </div>
   @if(!run.reason().isEmpty())<p class="notice idle">Reason: ${run.reason()}</p>@endif
   @template.parts.live(view = view.progress())
+  @if(run.request().changedClaim().isPresent() && run.state().isFinal())
+    !{String claim = run.request().changedClaim().get();}
+    <p class="notice idle">
+      @if(run.startedAt().isPresent() && run.state() != RunState.SUCCEEDED && run.request().kind().isTransfer())
+        “Resume” tries again with the same options. To go back instead, use “Plan the undo” on the page of <a href="${frame.pageOfClaim(claim)}">${claim}</a>.
+      @else
+        Open the page of <a href="${frame.pageOfClaim(claim)}">${claim}</a> to see its volume and its copies.
+      @endif
+    </p>
+  @endif
   @if(!unknown.isEmpty())
     <section class="card">
       <h2>Unknown SSH host keys</h2>
@@ -91,6 +101,9 @@
           @else
             @template.parts.form(frame = frame, action = run.path() + "/approve", button = "Approve and run", look = review.get().danger().isPresent() ? "danger" : "primary", body = @`
               <input type="hidden" name="digest" value="${review.get().digest()}">
+              @if(review.get().losses().isPresent())
+                <fieldset>@for(String name : review.get().losses().get())<label class="check"><input type="checkbox" name="acceptLoss" value="${name}" required>Accept the loss of ${name}</label>@endfor</fieldset>
+              @endif
               @if(review.get().danger().isPresent())<label>Enter the name of the cluster<input name="confirm" required autocomplete="off" autocapitalize="off"></label>@endif
             `)
             <p class="muted small">The approval is for exactly this plan. It lapses if the plan or a secret changes, or if the run does not start in time.</p>

@@ -1,22 +1,17 @@
-@import dev.mainstay.server.health.VolumeCheck
 @import dev.mainstay.server.pages.Frame
+@import dev.mainstay.server.pages.VolumePages
 @import dev.mainstay.server.runs.RunKind
 @param Frame frame
-@param VolumeCheck view
+@param VolumePages.ListView view
 @template.layout(frame = frame, title = "Volumes", body = @`
-  <section class="card">
-    <div class="heading">
-      <h2>Volumes</h2>
-      <span class="muted small">Listed: @template.parts.time(at = view.listedAt(), missing = "not yet") · <a href="${frame.base()}/volumes?measure=true">Measure the disk usage</a></span>
-      @if(frame.isOperator() && view.hasBackups())
-        @template.parts.start(frame = frame, kind = RunKind.VOLUME_BACKUP, button = "Back up now", look = "primary")
-      @endif
-    </div>
-    @if(!view.problems().isEmpty())
-      @template.parts.problems(frame = frame, problems = view.problems())
+  <div class="heading">
+    <h2 class="title">Volumes</h2>
+    <a class="small" href="${frame.base()}/volumes?measure=true">Measure the disk usage</a>
+    @if(frame.isOperator() && view.hasBackups())
+      @template.parts.start(frame = frame, kind = RunKind.VOLUME_BACKUP, button = "Back up now", look = "primary")
     @endif
-    @template.parts.volumeTable(frame = frame, check = view, volumes = view.volumes(), none = "The add-on local-storage has no volumes.")
-  </section>
+  </div>
+  @template.parts.live(view = view.state())
   <section class="card">
     <h2>Backups</h2>
     @if(view.hasBackups())

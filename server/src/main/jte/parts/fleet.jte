@@ -12,7 +12,7 @@
     <p class="empty">${!view.counts().isEmpty() ? "No cluster matches the filter." : frame.isServerAdmin() ? "The console has no clusters yet. Add one to get started." : "You have no role in any cluster yet. Ask an administrator for access."}</p>
   @else
     <table class="fleet">
-      <thead><tr><th scope="col">Cluster</th><th scope="col">Health</th><th scope="col">Version</th><th scope="col">Certificates</th><th scope="col">Last backup</th><th scope="col">Drift</th><th scope="col">Last seen</th></tr></thead>
+      <thead><tr><th scope="col">Cluster</th><th scope="col">Health</th><th scope="col">Version</th><th scope="col">Certificates</th><th scope="col">Last etcd backup</th><th scope="col">Drift</th><th scope="col">Last seen</th></tr></thead>
       <tbody>
       @for(Observations.Summary cluster : view.clusters())
         !{Run run = view.runs().get(cluster.name());}
@@ -26,7 +26,7 @@
               <span class="${days < 7 ? "badge bad" : days < 30 ? "badge warn" : "plain"}">${cluster.certificatesExpireAt().get().isBefore(view.now()) ? "Expired" : Show.count(days, "day")}</span>
             @else–@endif
           </td>
-          <td data-label="Last backup">@template.parts.time(at = cluster.backupAt(), missing = "none found")</td>
+          <td data-label="Last etcd backup">@template.parts.time(at = cluster.backupAt(), missing = "none found")</td>
           <td data-label="Drift">@if(cluster.drift().isEmpty())<span class="muted">unknown</span>@elseif(cluster.drift().get() == 0)none@else<span class="badge warn">${Show.count(cluster.drift().get(), "step")}</span>@endif</td>
           <td data-label="Last seen">@template.parts.time(at = cluster.seenAt(), missing = "never")</td>
         </tr>

@@ -1,3 +1,4 @@
 @import java.util.List
 @param List<String> values
-@for(String value : values)<option>${value}</option>@endfor
+@param String chosen = ""
+@for(String value : values)<option selected="${value.equals(chosen)}">${value}</option>@endfor

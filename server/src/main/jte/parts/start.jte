@@ -7,5 +7,6 @@
 @param RunKind kind
 @param String button
 @param String look = "plain"
+@param String layout = "fields"
 @param Content body = null
-@template.parts.form(frame = frame, action = frame.base() + "/runs", button = button, look = look, body = @`<input type="hidden" name="kind" value="${Words.of(kind)}">${body}`)
+@template.parts.form(frame = frame, action = frame.base() + "/runs", button = button, look = look, layout = layout, body = @`<input type="hidden" name="kind" value="${Words.of(kind)}">${body}`)

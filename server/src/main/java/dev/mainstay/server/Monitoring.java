@@ -67,7 +67,7 @@ final class Monitoring implements AutoCloseable {
     new NodePages(templates, nodes, queries).addTo(routes);
     VolumesApi volumes = new VolumesApi(workspaces, observations);
     volumes.addTo(routes);
-    new VolumePages(templates, volumes, observations).addTo(routes);
+    new VolumePages(templates, volumes, observations, context.runs()).addTo(routes);
     TimelineApi timeline = new TimelineApi(database, context.runs());
     timeline.addTo(routes);
     new TimelinePage(templates, timeline).addTo(routes);

@@ -101,6 +101,10 @@ public record CheckCluster(
             ? observations.reported(name)
             : report(name, check, observations.reported(name));
     observations.store(name, check, status, reported);
+    if (isChanging && runs.next(name).isEmpty()) {
+      // The run could not start its own check, because this one was still active.
+      return Optional.of(workspaces.clock().instant());
+    }
     boolean isUnconfirmed = check.health().isProblem() && !reported.isUnhealthy();
     return Optional.of(
         isChanging || isUnconfirmed
@@ -138,11 +142,10 @@ public record CheckCluster(
     // The timeouts of another query would delay the report of an outage.
     if (health(status) != Health.UNREACHABLE && health(status) != Health.DOWN) {
       try {
+        Instant start = workspaces.clock().instant();
         VolumeList list = new VolumeQueries(cluster).list(false);
         return Optional.of(
-            workspace.shown(
-                VolumeCheck.of(cluster.spec(), list, workspaces.clock().instant()),
-                VolumeCheck.class));
+            workspace.shown(VolumeCheck.of(cluster.spec(), list, start), VolumeCheck.class));
       } catch (Failure failure) {
         why = workspace.describe(failure);
       }

@@ -13,7 +13,7 @@ import java.util.Optional;
  * The volumes of the add-on local-storage, as a check found them. It is a stored format.
  *
  * @param hasBackups whether the cluster file has {@code volumes.backup}
- * @param listedAt empty if the volumes have never been listed
+ * @param listedAt when the query began; empty if the volumes have never been listed
  * @param overdue the claims whose backup is overdue, whether or not it is also failing
  * @param error why the last query failed; the lists are then those of an earlier one
  */
@@ -48,8 +48,18 @@ public record VolumeCheck(
         Optional.empty());
   }
 
+  /** The number of volumes that get backups, and of those of them whose backup is current. */
+  public record Coverage(long volumes, long current) {}
+
+  /** Claims that have opted out of backups do not count. */
+  public Coverage coverage() {
+    return new Coverage(
+        volumes.stream().filter(one -> !one.backups().equals("off")).count(),
+        volumes.stream().filter(one -> one.backups().equals("ok")).count());
+  }
+
   /** This result after a later query has failed. */
-  VolumeCheck failed(boolean hasBackupsNow, String why) {
+  public VolumeCheck failed(boolean hasBackupsNow, String why) {
     return new VolumeCheck(hasBackupsNow, listedAt, volumes, overdue, problems, Optional.of(why));
   }
 }

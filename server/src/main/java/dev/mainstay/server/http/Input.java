@@ -106,6 +106,11 @@ public final class Input {
     };
   }
 
+  /** Whether the field was sent, even with a blank value. */
+  public boolean has(String name) {
+    return values.containsKey(name);
+  }
+
   /** The value exactly as it was sent; empty if the field is missing. */
   public String verbatim(String name) {
     return values.getOrDefault(name, List.of()).stream().findFirst().orElse("");

@@ -15,6 +15,7 @@ public final class Advice {
   /** These are listed because messages also name the options of other programs. */
   private static final Set<String> OPTIONS_WITHOUT_CONTROL =
       Set.of(
+          "--accept-loss",
           "--drain-timeout",
           "--fence",
           "--for",

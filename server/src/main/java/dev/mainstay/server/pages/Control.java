@@ -4,8 +4,14 @@ import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.SuggestedCommand;
 import dev.mainstay.server.http.Role;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The button, field or heading that does the same as a command or an option.
@@ -39,9 +45,9 @@ record Control(String label, String choice, Place place) {
     List<String> words = command.words();
     String second = word(words, 1);
     return switch (words.getFirst()) {
-      case "apply" -> apply(words.subList(1, words.size()));
+      case "apply" -> apply(withoutConsent(words.subList(1, words.size())));
       case "etcd" -> etcd(second);
-      case "volumes" -> volumes(second, word(words, 2));
+      case "volumes" -> volumes(second, words.subList(Math.min(2, words.size()), words.size()));
       case "logs" -> logs(second, word(words, 2));
       case "kubeconfig" -> control("Download", ACCESS);
       case "drill" -> control("Plan the drill", DRILLS).filter(_ -> !second.equals("node-down"));
@@ -64,6 +70,10 @@ record Control(String label, String choice, Place place) {
       case "--move-volumes" -> control("Volumes of removed nodes", " with “default”", APPLY_FORMS);
       case "--abandon-volumes" ->
           control("Volumes of removed nodes", " with “abandon”", APPLY_FORMS);
+      case "--backup" ->
+          control("Restore", " in the row of a backup", CLAIMS).filter(_ -> words.size() > 1);
+      case "--copy" -> control("Unused copies", CLAIMS);
+      case "--as" -> control("Into another claim", CLAIMS);
       case "--no-backup" -> control("Take no last backup", SETTINGS);
       case "--lost" ->
           control(
@@ -90,6 +100,16 @@ record Control(String label, String choice, Place place) {
     };
   }
 
+  /** In the console, the approval gives the consent. */
+  private static List<String> withoutConsent(List<String> options) {
+    return IntStream.range(0, options.size())
+        .filter(at ->
+            !List.of("--yes", "--accept-loss").contains(options.get(at))
+                && (at == 0 || !options.get(at - 1).equals("--accept-loss")))
+        .mapToObj(options::get)
+        .toList();
+  }
+
   /** The server needs no option to remove a node. No control combines several other options. */
   private static Optional<Control> apply(List<String> options) {
     if (options.stream().filter(word -> word.startsWith("-")).allMatch("--remove"::equals)) {
@@ -111,22 +131,65 @@ record Control(String label, String choice, Place place) {
     };
   }
 
-  private static Optional<Control> volumes(String subcommand, String claim) {
+  /** A control without one of the options would change other data than the command does. */
+  private static Optional<Control> volumes(String subcommand, List<String> arguments) {
+    List<String> words = withoutConsent(arguments);
+    String claim = word(words, 0);
+    Map<String, String> options = new HashMap<>();
+    for (int at = 1; at < words.size(); at += 2) {
+      options.put(words.get(at), word(words, at + 1));
+    }
+    if (claim.startsWith("-")
+        || !Set.of("--backup", "--to", "--as", "--copy").containsAll(options.keySet())) {
+      return Optional.empty();
+    }
     Place page =
         ClaimName.isValid(claim)
-            ? new Place(
-                "the page of " + claim, "/volumes/claim?claim=" + Show.query(claim), Role.VIEWER)
+            ? new Place("the page of " + claim, VolumePages.pathOf(claim), Role.VIEWER)
             : CLAIMS;
+    Optional<String> copy =
+        Optional.ofNullable(options.get("--copy")).map(" in the row of the copy "::concat);
+    String node = options.getOrDefault("--to", "");
     return switch (subcommand) {
       case "list" -> control("Volumes", VOLUMES);
       case "backup" -> control("Back up now", claim.isEmpty() ? VOLUMES : page);
       case "backups" -> control("Backups", page);
-      case "move" -> control("Plan the move", page);
-      case "restore" -> control("Plan the restore", page);
+      case "move" -> control("Plan the move", node.isEmpty() ? "" : " with the node " + node, page);
+      case "restore" ->
+          copy.isPresent()
+              ? control("Restore", copy.get(), page)
+              : restore(
+                  new VolumePages.RestoreForm(
+                      options.getOrDefault("--backup", ""), node, options.getOrDefault("--as", "")),
+                  page);
       case "undo" -> control("Plan the undo", page);
-      case "discard" -> control("Plan to discard", page);
+      case "discard" ->
+          copy.isPresent()
+              ? control("Discard", copy.get(), page)
+              : control("Plan to discard", page);
       default -> Optional.empty();
     };
+  }
+
+  /**
+   * The link fills in the form. The text has the same options, because not every text gets links.
+   */
+  private static Optional<Control> restore(VolumePages.RestoreForm form, Place page) {
+    if (form.query().isEmpty()) {
+      return control("Restore", " in the row of a copy or a backup", page);
+    }
+    String choice =
+        Stream.of(
+                form.backup().isEmpty() ? "" : " with the backup " + form.backup(),
+                form.target().isEmpty() ? "" : " to " + form.target(),
+                form.newClaim().isEmpty() ? "" : " into the claim " + form.newClaim())
+            .collect(Collectors.joining());
+    return control(
+        "Plan the restore",
+        choice,
+        page.equals(CLAIMS)
+            ? page
+            : new Place(page.name(), page.path() + form.query(), page.role()));
   }
 
   private static Optional<Control> logs(String target, String component) {

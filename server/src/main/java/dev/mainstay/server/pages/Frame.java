@@ -36,6 +36,10 @@ public record Frame(
     return "/clusters/" + cluster;
   }
 
+  public String pageOfClaim(String claim) {
+    return base() + VolumePages.pathOf(claim);
+  }
+
   public boolean has(Role role) {
     return user.filter(caller -> caller.has(role, cluster)).isPresent();
   }

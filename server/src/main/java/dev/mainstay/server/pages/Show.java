@@ -2,6 +2,7 @@ package dev.mainstay.server.pages;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.mainstay.cluster.volumes.Sizes;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,7 +39,14 @@ public final class Show {
   public static String tone(String state) {
     return switch (state.toUpperCase(Locale.ROOT)) {
       case "HEALTHY", "SUCCEEDED", "CHANGED", "UNCHANGED", "RECOVERY", "OK" -> "good";
-      case "DEGRADED", "AWAITING_APPROVAL", "STOPPED", "LAPSED", "INTERRUPTED", "ALERT", "OLD" ->
+      case "DEGRADED",
+          "AWAITING_APPROVAL",
+          "STOPPED",
+          "LAPSED",
+          "INTERRUPTED",
+          "ALERT",
+          "OLD",
+          "NONE" ->
           "warn";
       case "DOWN", "UNREACHABLE", "FAILING", "FAILED", "PLAN_FAILED", "FAULT" -> "bad";
       case "PLANNING", "QUEUED", "RUNNING" -> "busy";
@@ -88,9 +96,9 @@ public final class Show {
         : millis < 1000 ? millis + " ms" : duration(Duration.ofMillis(millis));
   }
 
+  /** In the same form as in plans. */
   public static String bytes(long bytes) {
-    return String.format(
-        Locale.ROOT, bytes < 1e9 ? "%.1f MB" : "%.1f GB", bytes / (bytes < 1e9 ? 1e6 : 1e9));
+    return Sizes.text(bytes);
   }
 
   /** For example "1 step" or "3 steps". */

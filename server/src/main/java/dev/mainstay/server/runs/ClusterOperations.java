@@ -76,7 +76,8 @@ public record ClusterOperations(Backups backups) implements RunOperations {
               cluster, request.volumeRestore(), VolumeOperation.DEFAULT_TIMEOUT, Set.of());
       case VOLUME_UNDO ->
           VolumeOperation.undo(cluster, request.claimName(), VolumeOperation.DEFAULT_TIMEOUT);
-      case VOLUME_DISCARD -> VolumeOperation.discard(cluster, request.claimName(), "");
+      case VOLUME_DISCARD ->
+          VolumeOperation.discard(cluster, request.claimName(), request.copy().orElse(""));
       case BACKUP, VOLUME_BACKUP, DRILL, AUTOPILOT ->
           throw new IllegalStateException(request.kind() + " has no plan");
     };

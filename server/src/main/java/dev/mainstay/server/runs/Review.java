@@ -15,6 +15,8 @@ import java.util.TreeMap;
  * @param kubernetes the version that the cluster runs after the plan
  * @param isPartial whether the plan only prepares the cluster for another plan
  * @param unknownHostKeys the fingerprints that must be trusted first, by node
+ * @param losses the names of the data that the plan loses, which the approver must accept; empty if
+ *     there are none
  */
 public record Review(
     String digest,
@@ -24,13 +26,22 @@ public record Review(
     List<String> removes,
     String kubernetes,
     boolean isPartial,
-    Map<String, String> unknownHostKeys) {
+    Map<String, String> unknownHostKeys,
+    Optional<List<String>> losses) {
 
   static final PlanJson NO_STEPS = new PlanJson(0, List.of(), List.of(), null);
 
   /** A review without a plan. */
   static Review ofUnknown(Map<String, String> hostKeys) {
     return new Review(
-        "", NO_STEPS, List.of(), Optional.empty(), List.of(), "", false, new TreeMap<>(hostKeys));
+        "",
+        NO_STEPS,
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        "",
+        false,
+        new TreeMap<>(hostKeys),
+        Optional.empty());
   }
 }

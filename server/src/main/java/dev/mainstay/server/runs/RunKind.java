@@ -19,7 +19,7 @@ public enum RunKind {
   VOLUME_MOVE("Move a volume", Role.OPERATOR),
   VOLUME_RESTORE("Restore a volume", Role.ADMIN),
   VOLUME_UNDO("Undo the transfer of a volume", Role.ADMIN),
-  VOLUME_DISCARD("Discard the unused copies of a volume", Role.ADMIN),
+  VOLUME_DISCARD("Discard unused copies of a volume", Role.ADMIN),
   AUTOPILOT("Autopilot", Role.OPERATOR);
 
   private final String title;
@@ -49,9 +49,14 @@ public enum RunKind {
     return this == BACKUP || this == VOLUME_BACKUP;
   }
 
-  boolean isAboutVolumes() {
+  public boolean isAboutVolumes() {
     return List.of(VOLUME_BACKUP, VOLUME_MOVE, VOLUME_RESTORE, VOLUME_UNDO, VOLUME_DISCARD)
         .contains(this);
+  }
+
+  /** Whether it can leave an unfinished transfer, which an undo cancels. */
+  public boolean isTransfer() {
+    return this == VOLUME_MOVE || this == VOLUME_RESTORE;
   }
 
   /** Whether a user can request or resume such a run. */

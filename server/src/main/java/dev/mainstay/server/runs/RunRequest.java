@@ -37,7 +37,8 @@ public record RunRequest(
     Map<String, String> trust,
     Optional<String> claim,
     Optional<String> newClaim,
-    Optional<VolumeHandling> volumes) {
+    Optional<VolumeHandling> volumes,
+    Optional<String> copy) {
 
   private static final String DEFAULT_DURATION = "20s";
 
@@ -53,6 +54,7 @@ public record RunRequest(
           Optional.empty(),
           Optional.empty(),
           Map.of(),
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty());
@@ -109,7 +111,7 @@ public record RunRequest(
                       TEXT,
                       "For restore: the reference of a listed backup. For volume-restore: the ID of"
                           + " a backup, or a time for the last backup until then. The default is"
-                          + " the latest backup."),
+                          + " the latest backup, or the directory of a deleted claim."),
                   Field.optional(
                       "claim",
                       TEXT,
@@ -119,7 +121,14 @@ public record RunRequest(
                       "newClaim",
                       TEXT,
                       "For volume-restore: the claim that gets the data instead, as NAMESPACE/NAME."
-                          + " It is created if it is missing."),
+                          + " It is created if it is missing. If it exists, its data is replaced,"
+                          + " which the approval must accept."),
+                  Field.optional(
+                      "copy",
+                      TEXT,
+                      "For volume-restore and volume-discard: the ID of one unused copy, as in"
+                          + " copyDetails. Without it, volume-discard deletes all copies of the"
+                          + " claim."),
                   VOLUMES,
                   TRUST),
               DRILL.stream())
@@ -150,13 +159,20 @@ public record RunRequest(
                 ? Optional.of(input.text("claim"))
                 : optional(input, "claim", kind.isAboutVolumes()),
             optional(input, "newClaim", restoresVolume),
-            Optional.empty());
+            Optional.empty(),
+            optional(input, "copy", restoresVolume || kind == RunKind.VOLUME_DISCARD));
     if (isDrill) {
       request.drill();
     } else {
       NodeOptions.parse("target", request.target.stream().toList());
     }
     request.claim.ifPresent(ClaimName::parse);
+    // A blank ID must not turn the discard of one copy into that of all.
+    if (input.has("copy") && !request.copy.orElse("").matches("[0-9a-f]{8}")) {
+      throw Rejected.invalid(
+          "copy is not the ID of a copy",
+          "Use an ID with eight digits, as the page of the claim shows it.");
+    }
     if (restoresVolume) {
       request.volumeRestore();
     }
@@ -205,7 +221,7 @@ public record RunRequest(
     }
     return new RunRequest(
         kind, replace, reboot, lost, all, backup, fault, target, duration, keys, claim, newClaim,
-        volumes);
+        volumes, copy);
   }
 
   /** This request with the field {@link #VOLUMES}, if {@code input} has it. */
@@ -218,7 +234,7 @@ public record RunRequest(
             .filter(choice -> choice != VolumeHandling.DEFAULT);
     return new RunRequest(
         kind, replace, reboot, lost, all, backup, fault, target, duration, trust, claim, newClaim,
-        handling);
+        handling, copy);
   }
 
   RunRequest replacing(String node) {
@@ -229,7 +245,7 @@ public record RunRequest(
   RunRequest withNodes(List<String> replaced, List<String> rebooted) {
     return new RunRequest(
         kind, replaced, rebooted, lost, all, backup, fault, target, duration, trust, claim,
-        newClaim, volumes);
+        newClaim, volumes, copy);
   }
 
   /**
@@ -260,9 +276,18 @@ public record RunRequest(
     return ClaimName.parse(claim.orElseThrow());
   }
 
+  /** The claim whose volume the run changes or backs up, if it names one. */
+  public Optional<String> changedClaim() {
+    return newClaim.or(() -> claim);
+  }
+
   RestoreRequest volumeRestore() {
     return new RestoreRequest(
-        List.of(claimName()), backup.orElse(""), target.orElse(""), newClaim.map(ClaimName::parse), "");
+        List.of(claimName()),
+        backup.orElse(""),
+        target.orElse(""),
+        newClaim.map(ClaimName::parse),
+        copy.orElse(""));
   }
 
   /** The options as a short phrase; empty if there are none. */
@@ -275,6 +300,7 @@ public record RunRequest(
             volumes.stream().map(handling -> Words.of(handling) + " volumes"),
             claim.stream(),
             backup.stream(),
+            copy.stream().map("copy "::concat),
             newClaim.stream().map("as "::concat),
             fault.stream(),
             target.stream().map(node -> kind.isAboutVolumes() ? "to " + node : node),

@@ -6,10 +6,12 @@ import dev.mainstay.cluster.drill.DrillReport;
 import dev.mainstay.cluster.drill.Fault;
 import dev.mainstay.cluster.drill.RunDrill;
 import dev.mainstay.cluster.etcd.BackupEtcd;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.gate.LossError;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.cluster.volumes.backup.VolumeBackups;
 import dev.mainstay.engine.RunListener;
@@ -124,7 +126,8 @@ final class RunWork {
               List.of(),
               cluster.spec().kubernetes().toString(),
               false,
-              Map.of());
+              Map.of(),
+              Optional.empty());
       return new Planned(review, ReviewedSteps.NONE, Optional.empty(), true);
     }
     ApplyOperation.PlanWithDiff planned = context.operations().plan(request, workspace, cluster);
@@ -170,7 +173,11 @@ final class RunWork {
             planned.removed(),
             proposal.spec().kubernetes().toString(),
             planned.isPartial(),
-            Map.of());
+            Map.of(),
+            proposal
+                .danger()
+                .map(danger -> Loss.names(danger, proposal.warnings()))
+                .filter(names -> !names.isEmpty()));
     return new Planned(
         review,
         steps,
@@ -259,11 +266,20 @@ final class RunWork {
               .run(approval, observer(guard, start), stop)
               .plans();
     } catch (Failure.Refused refused) {
-      if ((request.kind() == RunKind.APPLY && refused.code() == ChangeError.REMOVAL_NOT_CONFIRMED)
-          || refused.code() == LossError.LOSS_NOT_ACCEPTED) {
+      // Only an apply has a rest. Any other request would repeat what the run has done.
+      if (request.kind() == RunKind.APPLY
+          && (refused.code() == ChangeError.REMOVAL_NOT_CONFIRMED
+              || refused.code() == LossError.LOSS_NOT_ACCEPTED)) {
         return notCovered(approved, hasStarted.get());
       }
       throw refused;
+    } catch (Failure.Usage obsolete) {
+      // Another run has used or deleted the copy, or has ended the transfer.
+      if (obsolete.code() == VolumeError.VOLUME_NOT_FOUND && !hasStarted.get()) {
+        recorder.note(obsolete.text());
+        return notCovered(approved, false);
+      }
+      throw obsolete;
     }
     // An apply continues with its repairs after a failed order, but the approval does not cover
     // them.

@@ -149,6 +149,15 @@ public record Runs(Database database, Clusters clusters, AuditLog audit, Clock c
         > 0;
   }
 
+  /** The newest run that has started, and has finished after {@code time}. */
+  public Optional<Run> finishedAfter(String cluster, Instant time) {
+    return database.first(
+        SELECT + "cluster = ? AND started_at > 0 AND finished_at > ? ORDER BY number DESC LIMIT 1",
+        Runs::run,
+        cluster,
+        time);
+  }
+
   /** When the last successful apply was requested; the epoch if there was none. */
   Instant lastApplied(String cluster) {
     return list(cluster, Optional.of(RunKind.APPLY), Long.MAX_VALUE).stream()

@@ -1,5 +1,6 @@
 package dev.mainstay.server.runs;
 
+import static dev.mainstay.server.http.Field.Type.LIST;
 import static dev.mainstay.server.http.Field.Type.NUMBER;
 import static dev.mainstay.server.http.Field.Type.TEXT;
 
@@ -93,6 +94,8 @@ public final class RunsApi {
             "Approve the plan of a run, and queue the run.")
         .required("digest", TEXT, "The digest of the plan that you have reviewed.")
         .optional("confirm", TEXT, "The name of the cluster, if the review has a danger.")
+        .optional(
+            "acceptLoss", LIST, "Each name in the losses of the review, such as NAMESPACE/CLAIM.")
         .optional(
             "onBehalfOf",
             TEXT,
@@ -341,6 +344,8 @@ public final class RunsApi {
     Optional<String> person = call.input().optional("onBehalfOf");
     person.ifPresent(name -> requireSecondPerson(name, run));
     review.danger().ifPresent(call::requireConfirmation);
+    List<String> losses = review.losses().orElse(List.of());
+    requireAccepted(losses, call.input().list("acceptLoss"));
     if (!runs.approve(run, call.caller().name())) {
       throw notAwaiting(run);
     }
@@ -350,9 +355,21 @@ public final class RunsApi {
         run.number()
             + ": plan "
             + review.digest()
+            + (losses.isEmpty() ? "" : ", with the loss of " + String.join(", ", losses))
             + person.map(", on behalf of "::concat).orElse(""));
     context.jobs().submit(Job.EXECUTE, run.id());
     return run(call);
+  }
+
+  private static void requireAccepted(List<String> losses, List<String> accepted) {
+    List<String> missing = losses.stream().filter(name -> !accepted.contains(name)).toList();
+    if (!missing.isEmpty()) {
+      throw new Rejected(
+          RequestError.CONFIRMATION_REQUIRED,
+          "the approval does not accept the loss of " + String.join(", ", missing),
+          "Save that data first if you need it. To lose it, select each name on the page of the"
+              + " run, or send the names in acceptLoss.");
+    }
   }
 
   private void requireSecondPerson(String name, Run run) {

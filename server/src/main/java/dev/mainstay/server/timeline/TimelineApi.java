@@ -1,9 +1,12 @@
 package dev.mainstay.server.timeline;
 
+import dev.mainstay.operations.json.PlanJson;
 import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Field;
 import dev.mainstay.server.http.Routes;
+import dev.mainstay.server.runs.Run;
+import dev.mainstay.server.runs.RunKind;
 import dev.mainstay.server.runs.Runs;
 import dev.mainstay.server.storage.Database;
 import dev.mainstay.server.storage.Words;
@@ -12,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Lists the stored events of a cluster together with the server's own runs. */
@@ -87,9 +91,24 @@ public record TimelineApi(Database database, Runs runs) {
     return FailoverReports.reconcile(
         Stream.concat(
                 new EventStore(database).list(cluster).stream(),
-                runs.started(cluster).stream().map(TimelineEvent::of))
+                runs.started(cluster).stream().map(run -> TimelineEvent.of(run, choice(run))))
             .sorted(Comparator.comparing(TimelineEvent::at))
             .toList());
+  }
+
+  /**
+   * Only the plan says which backup or copy a run has used, because a request can leave that open.
+   */
+  private String choice(Run run) {
+    if (!List.of(RunKind.VOLUME_RESTORE, RunKind.VOLUME_UNDO, RunKind.VOLUME_DISCARD)
+        .contains(run.request().kind())) {
+      return "";
+    }
+    return runs.review(run).stream()
+        .flatMap(review -> review.plan().phases().stream())
+        .flatMap(phase -> phase.steps().stream())
+        .map(PlanJson.StepJson::what)
+        .collect(Collectors.joining("; "));
   }
 
   private static <T, P> P page(

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param run the number of a run of this server
  * @param causes the root causes that a check found, each as {@code WHERE: WHAT}; earlier versions
  *     stored only the first one, as the detail
+ * @param approvedBy who approved the plan of a run of this server
  */
 public record TimelineEvent(
     Instant at,
@@ -34,7 +35,8 @@ public record TimelineEvent(
     Optional<String> node,
     List<String> by,
     Optional<Long> run,
-    Optional<List<String>> causes) {
+    Optional<List<String>> causes,
+    Optional<String> approvedBy) {
   private static final Pattern LOST_NODE = Pattern.compile(" after the loss of ([a-z0-9-]+)");
 
   /** The topic of an event. */
@@ -56,6 +58,7 @@ public record TimelineEvent(
         Optional.empty(),
         List.of(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -71,23 +74,26 @@ public record TimelineEvent(
         Optional.empty(),
         List.of(),
         Optional.empty(),
-        Optional.of(causes).filter(_ -> !causes.isEmpty()));
+        Optional.of(causes).filter(_ -> !causes.isEmpty()),
+        Optional.empty());
   }
 
-  static TimelineEvent of(Run run) {
+  /** {@code steps} says what the run has chosen; it may be empty. */
+  static TimelineEvent of(Run run, String steps) {
     boolean isAutopilot = run.request().kind() == RunKind.AUTOPILOT;
     return new TimelineEvent(
         run.startedAt().orElseThrow(),
         isAutopilot ? Kind.AUTOPILOT : Kind.RUN,
         Words.of(run.state()),
         run.request().kind().title(),
-        Stream.of(run.request().options(), run.reason())
+        Stream.of(run.request().options(), steps, run.reason())
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining(": ")),
         Optional.empty(),
         isAutopilot ? List.of() : List.of(run.requestedBy()),
         Optional.of(run.number()),
-        Optional.empty());
+        Optional.empty(),
+        run.reviewer());
   }
 
   static TimelineEvent of(RunRecord run) {
@@ -106,6 +112,7 @@ public record TimelineEvent(
         run.detail(),
         Optional.empty(),
         List.of(run.owner()),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }
@@ -137,6 +144,7 @@ public record TimelineEvent(
         Optional.of(failover.node()),
         List.of(observer),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -150,7 +158,8 @@ public record TimelineEvent(
         node,
         Stream.concat(by.stream(), others.stream()).distinct().sorted().toList(),
         run,
-        causes);
+        causes,
+        approvedBy);
   }
 
   boolean isFault() {

@@ -15,11 +15,13 @@ import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Field;
 import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.http.Routes;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Mutable: shows volumes from the stored check. It reads their sizes and backups over SSH, while
@@ -67,15 +69,36 @@ public final class VolumesApi {
 
   public VolumeCheck list(Call call) throws InterruptedException {
     return call.input().flag("measure")
-        ? query(
-            call,
-            VolumeCheck.class,
-            cluster ->
-                VolumeCheck.of(
-                    cluster.spec(),
-                    new VolumeQueries(cluster).list(true),
-                    cluster.clock().instant()))
-        : observations.volumes(call.cluster()).orElse(VolumeCheck.NONE);
+        ? query(call, VolumeCheck.class, cluster -> measure(cluster, _ -> true))
+        : stored(call);
+  }
+
+  public VolumeCheck stored(Call call) {
+    return observations.volumes(call.cluster()).orElse(VolumeCheck.NONE);
+  }
+
+  /**
+   * The current volumes with the sizes of one claim, or the stored ones with the cause of a
+   * failure.
+   */
+  public VolumeCheck measure(Call call, ClaimName claim) throws InterruptedException {
+    return query(
+        call,
+        VolumeCheck.class,
+        cluster -> {
+          try {
+            return measure(cluster, claim::equals);
+          } catch (Failure failure) {
+            VolumeCheck last = stored(call);
+            return last.failed(last.hasBackups(), failure.text());
+          }
+        });
+  }
+
+  private static VolumeCheck measure(ManagedCluster cluster, Predicate<ClaimName> claims)
+      throws InterruptedException {
+    Instant start = cluster.clock().instant();
+    return VolumeCheck.of(cluster.spec(), new VolumeQueries(cluster).list(claims), start);
   }
 
   public VolumesJson.Backups backups(Call call) throws InterruptedException {

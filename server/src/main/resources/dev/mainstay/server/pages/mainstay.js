@@ -16,8 +16,8 @@ function relative(date) {
 function showTimes() {
   for (const time of document.querySelectorAll("time")) {
     const date = new Date(time.dateTime);
-    const absolute = date.toLocaleString("en-GB", {dateStyle: "medium", timeStyle: "short"});
     const style = time.dataset.style;
+    const absolute = date.toLocaleString("en-GB", {dateStyle: "medium", timeStyle: style === "exact" ? "medium" : "short"});
     const text = style === "relative" ? relative(date) : style === "clock" ? date.toLocaleTimeString("en-GB") : absolute;
     time.title = absolute;
     if (time.textContent !== text) time.textContent = text;

@@ -114,7 +114,27 @@ final class VolumesIT {
         Optional.of(
             new BackupInfo(claim, "0123abcd", NOW.minusSeconds(3600L * hoursAgo), 1, "live")),
         "move",
-        List.of("w2:/<b>copy</b>"));
+        List.of(copy("5c1e09d7", "kept", "replaced by a restore")));
+  }
+
+  private static VolumeList.CopyInfo copy(String id, String kind, String origin) {
+    return new VolumeList.CopyInfo(id, "w2", "/<b>copy</b>", kind, origin, NOW, Optional.of(4096L));
+  }
+
+  private static VolumeList.Entry withoutBackup(
+      String claim, String node, VolumeList.CopyInfo... copies) {
+    return new VolumeList.Entry(
+        claim,
+        node,
+        "",
+        "",
+        Optional.empty(),
+        "wait",
+        node.isEmpty() ? "off" : "none",
+        false,
+        Optional.empty(),
+        "",
+        List.of(copies));
   }
 
   private void store(VolumeList.Entry... volumes) {
@@ -167,9 +187,12 @@ final class VolumesIT {
         .doesNotContain("a/off");
     String page = CLUSTER + "/volumes/claim?claim=a/ok";
     assertThat(running.browser.get(page).body())
-        .contains("1Gi", "Unfinished move", "&lt;b&gt;copy", "Plan the restore", "Plan to discard");
+        .contains("1Gi", "Unfinished move", "Plan the undo", "Plan to discard")
+        .doesNotContain("<b>");
     FormClient viewer = running.user("vera", "viewer", "demo");
-    assertThat(viewer.get(page).body()).contains("a/ok").doesNotContain("Plan ", "Back up now");
+    assertThat(viewer.get(page).body())
+        .contains("a/ok")
+        .doesNotContain("Plan ", "Back up now", "name=\"copy\"");
 
     api.post(CLUSTER + "/check");
     await().atMost(Duration.ofSeconds(30)).until(() -> api.get(CLUSTER + "/volumes").has("error"));
@@ -181,6 +204,73 @@ final class VolumesIT {
     assertThat(running.browser.get("/clusters/other/runs").body()).doesNotContain("volumes");
     assertThat(api.get("/clusters/other/volumes").path("error").asString())
         .contains("local-storage");
+  }
+
+  @Test
+  void copiesAreListedWithTheirOriginEvenWithoutAVolume() {
+    addCluster();
+    store(
+        withoutBackup(
+            "a/gone",
+            "",
+            copy("00000001", "deleted", "deleted with its claim"),
+            copy("00000002", "unnamed", "without a PersistentVolume, first used")));
+    String[] facts = {
+      "00000001",
+      "Deleted with its claim",
+      "00000002",
+      "Without a PersistentVolume",
+      "5 kB",
+      "<td>w2</td>",
+      NOW.toString(),
+      "This claim has no volume."
+    };
+    assertThat(running.browser.get(CLUSTER + "/volumes").body()).contains(facts);
+    assertThat(running.browser.get(CLUSTER + "/volumes/claim?claim=a/gone").body())
+        .contains(facts)
+        .contains("name=\"copy\" value=\"00000001\"", "name=\"copy\" value=\"00000002\"")
+        .doesNotContain("Plan the undo", "Plan the move");
+    assertThat(running.browser.get(CLUSTER + "/volumes/sizes?claim=a/gone").body())
+        .contains(facts)
+        .contains("may be out of date");
+  }
+
+  @Test
+  void aVolumeWithoutABackupIsAWarningAlsoInTheOverview() {
+    addCluster();
+    store(volume("a/ok", "ok", 0), volume("a/off", "off", 9), withoutBackup("a/new", "w1"));
+    assertThat(running.browser.get(CLUSTER + "/volumes/claim?claim=a/new").body())
+        .contains("badge warn\">no backup")
+        .doesNotContain("badge good");
+    assertThat(running.browser.get(CLUSTER).body())
+        .contains("Last etcd backup", "badge warn\">1 of 2 current");
+  }
+
+  @Test
+  void aListFromBeforeARunIsNotShown() {
+    addCluster();
+    store(volume("a/ok", "ok", 0));
+    String page = CLUSTER + "/volumes/claim?claim=a/ok";
+    api.settled(api.post(RUNS, "kind", "volume-undo", "claim", "a/ok"), "plan-failed");
+    assertThat(running.browser.get(page).body()).contains("5c1e09d7");
+
+    database.update("UPDATE runs SET state = 'succeeded', started_at = ?", NOW);
+    assertThat(running.browser.get(page).body())
+        .contains("Listing the volumes again")
+        .doesNotContain("5c1e09d7");
+  }
+
+  @Test
+  void aCheckOfTheLastReleaseStillOpens() {
+    addCluster();
+    store(withoutBackup("a/db", "w1"));
+    assertThat(
+            database.update(
+                "UPDATE checks SET document = REPLACE(document, ?, '') WHERE document LIKE"
+                    + " '%copyDetails%'",
+                ",\"copyDetails\":[]"))
+        .isTrue();
+    assertThat(running.browser.get(CLUSTER + "/volumes").body()).contains("a/db");
   }
 
   @Test
@@ -214,6 +304,31 @@ final class VolumesIT {
     api.fails("invalid-request", "POST", RUNS, "kind", "volume-move", "claim", "a/db");
     api.fails("usage", "POST", RUNS, "kind", "volume-restore", "claim", "a/db", "backup", "x");
     api.fails("invalid-request", "POST", RUNS, "kind", "undo", "claim", "a/db");
+    api.fails(
+        "invalid-request",
+        "POST",
+        RUNS,
+        "kind",
+        "volume-undo",
+        "claim",
+        "a/db",
+        "copy",
+        "5c1e09d7");
+    api.fails(
+        "invalid-request", "POST", RUNS, "kind", "volume-discard", "claim", "a/db", "copy", "");
+    api.fails(
+        "usage",
+        "POST",
+        RUNS,
+        "kind",
+        "volume-restore",
+        "claim",
+        "a/db",
+        "copy",
+        "5c1e09d7",
+        "target",
+        "m1");
+    api.post(RUNS, "kind", "volume-discard", "claim", "a/db", "copy", "5c1e09d7");
     api.fails("invalid-request", "POST", RUNS, "kind", "reset", "volumes", "move");
     api.post(
         RUNS,
@@ -227,12 +342,17 @@ final class VolumesIT {
         "m1",
         "newClaim",
         "a/new");
-    JsonNode apply = api.post(CLUSTER + "/changes/replace-node", "name", "m1", "volumes", "move");
+    JsonNode apply =
+        api.post(CLUSTER + "/changes/replace-node", "name", "m1", "volumes", "abandon");
     api.settled(apply, "plan-failed");
     assertThat(running.browser.get(ApiClient.pathOf(apply)).body())
-        .contains("value=\"move\" selected");
+        .contains("value=\"abandon\" selected");
     assertThat(api.get(CLUSTER + "/audit").toString())
-        .contains("a/db, to w9", "a/db, 0123abcd, as a/new, to m1", "replace m1, move volumes");
+        .contains(
+            "a/db, to w9",
+            "a/db, 0123abcd, as a/new, to m1",
+            "a/db, copy 5c1e09d7",
+            "replace m1, abandon volumes");
   }
 
   @Test

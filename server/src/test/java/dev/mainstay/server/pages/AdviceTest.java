@@ -50,6 +50,9 @@ final class AdviceTest {
         "apply --reboot w1 --update-os w1",
         "drill node-down w1",
         "etcd",
+        "volumes restore --all",
+        "volumes restore a/b a/c",
+        "volumes move a/b --to w1 --timeout 1h",
         ""
       })
   void aCommandWithoutAButtonIsText(String arguments) {
@@ -77,6 +80,26 @@ final class AdviceTest {
   }
 
   @Test
+  void theAdviceForARestoreKeepsAllItsOptions() {
+    assertThat(
+            shown(
+                "Run `mainstay volumes restore a/db --backup 0123abcd --to w2 --as a/new`.",
+                Role.ADMIN))
+        .isEqualTo(
+            "Use “Plan the restore”"
+                + " </clusters/demo/volumes/claim?claim=a%2Fdb&backup=0123abcd&target=w2&newClaim=a%2Fnew>"
+                + " with the backup 0123abcd to w2 into the claim a/new on the page of a/db.");
+    assertThat(shown("Run `mainstay volumes discard a/db --copy 5c1e09d7`.", Role.ADMIN))
+        .contains("“Discard”", "in the row of the copy 5c1e09d7");
+  }
+
+  @Test
+  void theApprovalTakesThePlaceOfTheOptionsThatAcceptALoss() {
+    assertThat(shown("Run `mainstay apply --replace w1 --accept-loss a/db --yes`.", Role.ADMIN))
+        .contains("“Plan the replacement”");
+  }
+
+  @Test
   void everyControlExistsInATemplate() throws IOException {
     StringBuilder templates = new StringBuilder();
     try (Stream<Path> files = Files.walk(Path.of("src/main/jte"))) {
@@ -93,10 +116,17 @@ final class AdviceTest {
         etcd recover --lost m1, drill master-down m1, kubeconfig --merge
         volumes list, volumes backup, volumes backups, volumes move a/b --to w1, volumes undo a/b
         volumes restore a/b, volumes discard a/b, apply --move-volumes, apply --abandon-volumes
+        volumes restore a/b --as a/c, volumes restore a/b --copy 1, volumes discard a/b --copy 1
         """;
     Stream<String> options =
         Stream.of(
-            "--remove", "--lost", "--identity", "--ask-sudo-password", "--accept-new-host-keys");
+            "--remove",
+            "--copy",
+            "--as",
+            "--lost",
+            "--identity",
+            "--ask-sudo-password",
+            "--accept-new-host-keys");
     assertThat(
             Stream.concat(
                     Stream.of(commands.split(", |\n")).map(SuggestedCommand::new).map(Control::of),

@@ -14,7 +14,15 @@ final class FollowUpTest {
         new PlanJson(
             steps.length, List.of(new PlanJson.PhaseJson("phase", List.of(steps))), null, null);
     return new Review(
-        "digest", plan, List.of(), Optional.empty(), List.of(), "1.36.3", isPartial, Map.of());
+        "digest",
+        plan,
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        "1.36.3",
+        isPartial,
+        Map.of(),
+        Optional.empty());
   }
 
   @Test
@@ -31,6 +39,7 @@ final class FollowUpTest {
             Optional.empty(),
             Optional.empty(),
             Map.of(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty());

@@ -39,6 +39,7 @@ final class RunsIT {
           Map.of(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
 
   @TempDir private Path directory = Path.of("");

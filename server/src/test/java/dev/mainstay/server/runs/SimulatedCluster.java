@@ -1,5 +1,8 @@
 package dev.mainstay.server.runs;
 
+import dev.mainstay.cluster.nodes.gate.Consent;
+import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.nodes.gate.LossGate;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.HostFile;
@@ -11,6 +14,7 @@ import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.SuggestedCommand;
@@ -32,6 +36,7 @@ import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -50,6 +55,8 @@ final class SimulatedCluster implements RunOperations {
   final List<Change> executed = new CopyOnWriteArrayList<>();
   List<Change> shown = List.of();
   String secret = "";
+  List<Loss> losses = List.of();
+  Runnable beforeRun = () -> {};
   int stepsUntilCrash = Integer.MAX_VALUE;
   Runnable afterStep = () -> {};
   Runnable beforeAutopilot = () -> {};
@@ -112,7 +119,10 @@ final class SimulatedCluster implements RunOperations {
     return new Proposal(
         spec,
         new Plan<>(List.of(new Phase<>("settings", "", steps))),
+        losses.stream().map(Loss::warning).toList(),
         List.of(),
+        List.of(),
+        Loss.danger(losses),
         new Proposal.Wording(Message.EMPTY, SuggestedCommand.mainstay("apply")));
   }
 
@@ -145,6 +155,7 @@ final class SimulatedCluster implements RunOperations {
       @Override
       public RunResult run(Approval approval, RunObserver observer, StopSignal stop)
           throws InterruptedException {
+        beforeRun.run();
         PlanRunner runner =
             new PlanRunner(
                 new ManagedCluster(
@@ -160,11 +171,20 @@ final class SimulatedCluster implements RunOperations {
         // failure.
         PlanResult result;
         do {
-          result = runner.run("apply", Set.of(), _ -> locked(plan()));
+          result = runner.run("apply", Set.of(), _ -> locked(gated(plan(), runner.consent())));
         } while (!stop.isRequested() && !result.steps().isEmpty());
         return runner.result();
       }
     };
+  }
+
+  private Proposal gated(Proposal proposal, Consent.Level consent) {
+    Optional<Failure> refusal =
+        new LossGate(new Consent(consent, Set.of())).refusal(losses, "apply");
+    if (refusal.isPresent() && !proposal.plan().isEmpty()) {
+      throw refusal.get();
+    }
+    return proposal;
   }
 
   private LockedPlan locked(Proposal proposal) {
