@@ -99,7 +99,7 @@ record FilesApp(Cluster cluster, String name) {
                 == 0);
   }
 
-  private String volume(String field) {
+  String volume(String field) {
     return cluster.kubectl(
         "get pv $(kubectl --kubeconfig /etc/kubernetes/admin.conf get pvc data-%s-0 -o jsonpath='{.spec.volumeName}') -o jsonpath='{%s}'"
             .formatted(name, field));
@@ -112,7 +112,11 @@ record FilesApp(Cluster cluster, String name) {
 
   /** Runs a script on the host, in the directory of the volume. */
   String run(String script) {
-    return cluster.on(node(), "set -e; cd " + volume(".spec.hostPath.path") + "\n" + script);
+    return cluster.on(node(), "set -e; cd " + directory() + "\n" + script);
+  }
+
+  String directory() {
+    return volume(".spec..path");
   }
 
   /** Covers the contents, times, owners, modes, links, attributes and holes of the added files. */
@@ -127,14 +131,15 @@ record FilesApp(Cluster cluster, String name) {
         """);
   }
 
-  /** Its directories on {@code nodes}, each as {@code NODE:NAME}. */
+  /** Its directories on {@code nodes}, also those that are set aside, each as {@code NODE:NAME}. */
   List<String> copies(List<String> nodes) {
     return nodes.stream()
         .flatMap(node ->
             cluster
                 .on(
                     node,
-                    "ls -p " + PARENT + " 2> /dev/null | grep -e _data-" + name + "-0.*/ || true")
+                    "find %s/{,.kept,.deleted} -maxdepth 1 -type d -name '*_data-%s-0*' -printf '%%f\\n' 2> /dev/null || true"
+                        .formatted(PARENT, name))
                 .lines()
                 .map(directory -> node + ":" + directory))
         .toList();

@@ -1,8 +1,5 @@
 package dev.mainstay.operations;
 
-import dev.mainstay.model.BuiltInAddon;
-import dev.mainstay.operations.volumes.VolumeOperation;
-
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.ApplyChanges;
@@ -15,6 +12,7 @@ import dev.mainstay.cluster.etcd.restore.RestoreEtcd;
 import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
@@ -30,6 +28,7 @@ import dev.mainstay.operations.run.PreparedPlan;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
+import dev.mainstay.operations.volumes.VolumeOperation;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Shell;
 import java.nio.file.Path;
@@ -286,7 +285,10 @@ public final class RestoreOperation implements Operation {
               planned.now() == 0 ? "unknown" : String.valueOf(planned.now())));
     }
     if (cluster.spec().has(BuiltInAddon.LOCAL_STORAGE)) {
-      notes.add(Message.from("The volumes keep their current data. Afterwards, Mainstay binds each claim to its newest data, and names those that differ from the backup."));
+      notes.add(
+          Message.from(
+              "The volumes keep their current data. Afterwards, Mainstay binds each claim to its"
+                  + " newest data, and names those that differ from the backup."));
     }
     if (planned.replacesEncryptionKeys() && !planned.endsOnly()) {
       notes.add(

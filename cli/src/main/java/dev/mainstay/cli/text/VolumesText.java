@@ -22,12 +22,23 @@ public final class VolumesText {
               .lastBackup()
               .map(backup -> backup.time().toString())
               .orElse(volume.backups().equals("off") ? "off" : "none"));
-      volume.copies().forEach(copy -> copies.row(volume.claim(), copy.id(), copy.node(), copy.bytes().map(Sizes::text).orElse("-"), copy.origin() + " at " + copy.time()));
+      volume
+          .copies()
+          .forEach(copy ->
+              copies.row(
+                  volume.claim(),
+                  copy.id(),
+                  copy.node(),
+                  copy.bytes().map(Sizes::text).orElse("-"),
+                  copy.origin() + " at " + copy.time()));
     }
     return ProblemText.below(
         list.volumes().isEmpty()
             ? "The add-on local-storage has no volumes."
-            : table.toString().stripTrailing() + (list.volumes().stream().allMatch(volume -> volume.copies().isEmpty()) ? "" : "\n\n" + copies.toString().stripTrailing()),
+            : table.toString().stripTrailing()
+                + (list.volumes().stream().allMatch(volume -> volume.copies().isEmpty())
+                    ? ""
+                    : "\n\n" + copies.toString().stripTrailing()),
         list.problems());
   }
 

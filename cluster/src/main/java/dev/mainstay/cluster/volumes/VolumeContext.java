@@ -93,16 +93,16 @@ public final class VolumeContext {
     return remote;
   }
 
-
   /** The master that gets changes. */
   public NodeSpec master() {
     return masters.getFirst();
   }
 
-  
-  public List<NodeSpec> masters() { return List.copyOf(masters); }
+  public List<NodeSpec> masters() {
+    return List.copyOf(masters);
+  }
 
-public Instant now() {
+  public Instant now() {
 
     return clock.instant();
   }

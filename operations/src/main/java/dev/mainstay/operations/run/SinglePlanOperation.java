@@ -1,7 +1,6 @@
 package dev.mainstay.operations.run;
 
 import dev.mainstay.cluster.nodes.gate.Consent;
-
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.ssh.Hosts;
 import java.util.Set;
@@ -38,11 +37,17 @@ public abstract class SinglePlanOperation implements Operation {
 
   /** Runs the plan as a part of a larger operation. */
   public final void run(PlanRunner runner) throws InterruptedException {
-    runner.run(command, Set.of(), hosts -> LockedPlan.take(cluster, hosts, () -> prepare(cluster, hosts, runner.consent()), needsMajority()));
+    runner.run(
+        command,
+        Set.of(),
+        hosts ->
+            LockedPlan.take(
+                cluster, hosts, () -> prepare(cluster, hosts, runner.consent()), needsMajority()));
   }
 
   /** The same for a run. Override it if a plan needs more than its approval. */
-  protected PreparedPlan prepare(ManagedCluster cluster, Hosts hosts, Consent.Level consent) throws InterruptedException {
+  protected PreparedPlan prepare(ManagedCluster cluster, Hosts hosts, Consent.Level consent)
+      throws InterruptedException {
     return prepare(cluster, hosts);
   }
 

@@ -1,8 +1,7 @@
 package dev.mainstay.cli.commands.volumes;
 
-import dev.mainstay.cli.options.LossOptions;
-
 import dev.mainstay.cli.options.ClusterCommand;
+import dev.mainstay.cli.options.LossOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cluster.volumes.ClaimName;
@@ -74,9 +73,10 @@ final class ChangeCommands {
   @Command(
       name = "restore",
       description =
-          "Restore volumes, and restart their pods. The data comes from the directory of a deleted claim, or else from the bucket. Mainstay keeps the replaced"
-              + " data until you discard it. A claim that does not exist yet binds to its restored"
-              + " volume when it is created.")
+          "Restore volumes, and restart their pods. The data comes from the directory of a deleted"
+              + " claim, or else from the bucket. Mainstay keeps the replaced data until you"
+              + " discard it. A claim that does not exist yet binds to its restored volume when it"
+              + " is created.")
   static final class Restore extends ClusterCommand {
     @Parameters(
         paramLabel = "NAMESPACE/CLAIM",
@@ -109,7 +109,10 @@ final class ChangeCommands {
         description = "Restore into this claim instead, and create it if it is missing.")
     @Nullable String as;
 
-    @Option(names = "--copy", paramLabel = "ID", description = "Restore this copy from the list of volumes instead of a backup.")
+    @Option(
+        names = "--copy",
+        paramLabel = "ID",
+        description = "Restore this copy from the list of volumes instead of a backup.")
     String copy = "";
 
     @Mixin LossOptions losses = new LossOptions();
@@ -132,10 +135,13 @@ final class ChangeCommands {
               claims.stream().map(ClaimName::parse).toList(),
               backup,
               node,
-              Optional.ofNullable(as).map(ClaimName::parse), copy);
+              Optional.ofNullable(as).map(ClaimName::parse),
+              copy);
       ManagedCluster cluster = options.cluster(session);
       return options.runDestructive(
-          session, cluster, VolumeOperation.restore(cluster, request, timeout.get(), losses.accepted()));
+          session,
+          cluster,
+          VolumeOperation.restore(cluster, request, timeout.get(), losses.accepted()));
     }
   }
 
@@ -166,12 +172,18 @@ final class ChangeCommands {
   @Command(
       name = "discard",
       description =
-          "Delete the copies of a volume that are not in use, such as the data that a restore has replaced, or the directory of a deleted claim.")
+          "Delete the copies of a volume that are not in use, such as the data that a restore has"
+              + " replaced, or the directory of a deleted claim.")
   static final class Discard extends ClusterCommand {
     @Parameters(paramLabel = "NAMESPACE/CLAIM", description = "The claim.")
     String claim = "";
 
-    @Option(names = "--copy", paramLabel = "ID", description = "Delete only this copy from the list of volumes. The default is all copies of the claim.")
+    @Option(
+        names = "--copy",
+        paramLabel = "ID",
+        description =
+            "Delete only this copy from the list of volumes. The default is all copies of the"
+                + " claim.")
     String copy = "";
 
     Discard(Session session) {

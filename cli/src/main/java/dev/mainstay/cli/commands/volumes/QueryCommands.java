@@ -23,7 +23,8 @@ final class QueryCommands {
   @Command(
       name = "list",
       description =
-          "List each claim with its node, size, policy for the loss of that node, and last backup. Also list the copies that no volume uses.")
+          "List each claim with its node, size, policy for the loss of that node, and last backup."
+              + " Also list the copies that no volume uses.")
   static final class ListVolumes extends ClusterCommand {
     ListVolumes(Session session) {
       super(session);

@@ -1,8 +1,5 @@
 package dev.mainstay.cluster.nodes.data;
 
-import dev.mainstay.cluster.volumes.VolumeContext;
-import dev.mainstay.cluster.volumes.copies.DiskLosses;
-
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
@@ -13,6 +10,8 @@ import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.copies.DiskLosses;
 import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
@@ -94,7 +93,7 @@ public final class FindNodeData {
       found.addAll(volumes.unpinned(namespace, list(namespace, ApiKind.CLAIM, ApiKind.POD)));
     }
     disks.ifPresent(all -> found.addAll(all.on(node.value(), target.shortName())));
-found.addAll(NodeStorage.ofWorkloads(target, list("", DEPLOYMENT, STATEFUL_SET)));
+    found.addAll(NodeStorage.ofWorkloads(target, list("", DEPLOYMENT, STATEFUL_SET)));
     found.addAll(NodeStorage.ofPods(target, podsOn(node)));
     found.addAll(terminating().on(node));
     // The schemas of all CRDs would be large.

@@ -1,8 +1,5 @@
 package dev.mainstay.cluster.nodes.data;
 
-import java.time.Clock;
-import dev.mainstay.cluster.volumes.VolumeContext;
-
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.observe.NodeRemoval;
@@ -15,12 +12,14 @@ import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.VolumeAction;
+import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +56,13 @@ public final class NodeDataFeature implements Feature {
       TerminatingClaims claims = TerminatingClaims.query(remote, masters);
       drained.forEach(node -> losses.addAll(claims.on(spec.kubernetesName(node))));
     }
-    List<NodeSpec> running = cluster.facts().removals().stream().filter(NodeRemoval::serves).map(NodeRemoval::node).toList();
-    FindNodeData withDisks = new FindNodeData(new VolumeContext(spec, remote, masters, running, Clock.systemUTC()));
+    List<NodeSpec> running =
+        cluster.facts().removals().stream()
+            .filter(NodeRemoval::serves)
+            .map(NodeRemoval::node)
+            .toList();
+    FindNodeData withDisks =
+        new FindNodeData(new VolumeContext(spec, remote, masters, running, Clock.systemUTC()));
     for (NodeRemoval removal : cluster.facts().removals()) {
       if (isListedAndLeaves(cluster, removal, plan)) {
         // Another machine may already have the name of a dead one.
@@ -84,9 +88,7 @@ public final class NodeDataFeature implements Feature {
   private static Set<ClaimName> saved(Plan<Action> plan) {
     return plan.steps().stream()
         .flatMap(step ->
-            step.action() instanceof VolumeAction action
-                ? action.saved().stream()
-                : Stream.empty())
+            step.action() instanceof VolumeAction action ? action.saved().stream() : Stream.empty())
         .collect(Collectors.toSet());
   }
 

@@ -1,9 +1,5 @@
 package dev.mainstay.cluster.servers.removal;
 
-import dev.mainstay.cluster.volumes.VolumeContext;
-import dev.mainstay.model.BuiltInAddon;
-import dev.mainstay.cluster.volumes.Transfer;
-
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.nodes.gate.Removal;
@@ -16,7 +12,10 @@ import dev.mainstay.cluster.servers.OwnServers;
 import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -61,7 +60,9 @@ record DeleteServer(OwnServers servers, Departure departure, Set<NodeName> named
     }
     ReleaseServer.data(servers, context).refuseUnannounced(departure);
     try {
-      boolean isDeleted = servers.delete(server); forgetCopies(context); return isDeleted;
+      boolean isDeleted = servers.delete(server);
+      forgetCopies(context);
+      return isDeleted;
     } catch (Failure.Failed failure) {
       if (failure.code() != ProviderError.PROVIDER_REFUSED
           || departure.removal().cause() != Removal.Cause.STRAY
@@ -74,10 +75,12 @@ record DeleteServer(OwnServers servers, Departure departure, Set<NodeName> named
   }
 
   private void forgetCopies(StepContext context) throws InterruptedException {
-    if (context.spec().has(BuiltInAddon.LOCAL_STORAGE) && !Labels.isUnfinished(departure.server().orElseThrow())) {
+    if (context.spec().has(BuiltInAddon.LOCAL_STORAGE)
+        && !Labels.isUnfinished(departure.server().orElseThrow())) {
       VolumeContext volumes = VolumeContext.of(context);
       for (Transfer transfer : Transfer.parse(volumes.lists().items(Transfer.LIST))) {
-        if (transfer.hasFinished() && context.spec().nodeNameOf(transfer.source()).equals(Optional.of(departure.node()))) {
+        if (transfer.hasFinished()
+            && context.spec().nodeNameOf(transfer.source()).equals(Optional.of(departure.node()))) {
           volumes.forget(transfer);
         }
       }

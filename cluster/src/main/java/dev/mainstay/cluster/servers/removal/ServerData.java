@@ -1,8 +1,5 @@
 package dev.mainstay.cluster.servers.removal;
 
-import java.time.Clock;
-import dev.mainstay.cluster.volumes.VolumeContext;
-
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.nodes.data.FindNodeData;
 import dev.mainstay.cluster.nodes.gate.AnnouncedLosses;
@@ -18,12 +15,14 @@ import dev.mainstay.cluster.volumes.ClusterVolumes;
 import dev.mainstay.cluster.volumes.Disk;
 import dev.mainstay.cluster.volumes.LossPolicy;
 import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeSpec;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,10 +49,15 @@ public record ServerData(
    */
   public Map<String, List<Loss>> on(List<Server> servers, Function<Server, Set<ClaimName>> saved)
       throws InterruptedException {
-    return on(new FindNodeData(new VolumeContext(spec, remote, masters, List.of(), Clock.systemUTC())), servers, saved);
+    return on(
+        new FindNodeData(new VolumeContext(spec, remote, masters, List.of(), Clock.systemUTC())),
+        servers,
+        saved);
   }
 
-  private Map<String, List<Loss>> on(FindNodeData nodes, List<Server> servers, Function<Server, Set<ClaimName>> saved) throws InterruptedException {
+  private Map<String, List<Loss>> on(
+      FindNodeData nodes, List<Server> servers, Function<Server, Set<ClaimName>> saved)
+      throws InterruptedException {
     Iterator<List<Loss>> disks = FanOut.map(servers, this::addedDisks).iterator();
     Map<String, List<Loss>> data = new HashMap<>();
     for (Server server : servers) {
@@ -166,9 +170,11 @@ public record ServerData(
       }
     }
     // The plan has inspected the disks. By now, the node has left the cluster file.
-List<Loss> added =
+    List<Loss> added =
         new AnnouncedLosses(departure.removal().data())
-            .missing(on(new FindNodeData(remote, masters), List.of(server), _ -> saved).getOrDefault(server.id(), List.of()));
+            .missing(
+                on(new FindNodeData(remote, masters), List.of(server), _ -> saved)
+                    .getOrDefault(server.id(), List.of()));
     if (!added.isEmpty()) {
       throw new Failure.Refused(
           ServerError.SERVER_IN_USE,

@@ -1,22 +1,21 @@
 package dev.mainstay.cluster.volumes.copies;
 
-import dev.mainstay.cluster.volumes.disks.VolumeDirectory;
-
 import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.model.Failure;
-import java.util.stream.Collectors;
-import dev.mainstay.model.BuiltInAddon;
-import dev.mainstay.cluster.volumes.Transfer;
-import java.util.Set;
-import dev.mainstay.cluster.volumes.disks.Directories;
-import dev.mainstay.model.NodeName;
-import java.util.concurrent.CancellationException;
-import org.jspecify.annotations.Nullable;
-import dev.mainstay.cluster.volumes.VolumeContext;
-import dev.mainstay.cluster.volumes.disks.NodeDisks;
-import dev.mainstay.cluster.volumes.Volume;
 import dev.mainstay.cluster.volumes.ClusterVolumes;
+import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.cluster.volumes.Volume;
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.disks.Directories;
+import dev.mainstay.cluster.volumes.disks.NodeDisks;
+import dev.mainstay.cluster.volumes.disks.VolumeDirectory;
+import dev.mainstay.model.BuiltInAddon;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.NodeName;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Mutable: one observation of the data on the nodes' disks that no object in the API shows. */
 public final class DiskLosses {
@@ -54,7 +53,9 @@ public final class DiskLosses {
   /** The directories outlive the add-on. */
   private boolean hasNoVolumes(String node) throws InterruptedException {
     try {
-      return context.node(node).isEmpty() || new Directories(context, node).scan(List.of()).directories().stream().allMatch(one -> one.claim().isEmpty());
+      return context.node(node).isEmpty()
+          || new Directories(context, node)
+              .scan(List.of()).directories().stream().allMatch(one -> one.claim().isEmpty());
     } catch (Failure failure) {
       return !(failure instanceof Failure.Failed);
     }
@@ -63,29 +64,67 @@ public final class DiskLosses {
   private static List<Loss> of(Inventory inventory, String node, NodeName name) {
     ClusterVolumes volumes = inventory.volumes();
     if (inventory.unreadable().contains(node)) {
-      return List.of(Loss.ofNode(name, "directories", Loss.POSSIBLY + "directories of volumes, which could not be listed"));
+      return List.of(
+          Loss.ofNode(
+              name,
+              "directories",
+              Loss.POSSIBLY + "directories of volumes, which could not be listed"));
     }
-    Set<String> inspected = inventory.disks().stream().map(NodeDisks::node).collect(Collectors.toSet());
+    Set<String> inspected =
+        inventory.disks().stream().map(NodeDisks::node).collect(Collectors.toSet());
     if (!inspected.contains(node)) {
-      return volumes.bound().stream().map(Volume::local)
-          .filter(volume -> inspected.contains(volume.node()) && inventory.isMissing(volume) && inventory.successor(volume).isEmpty())
-          .map(volume -> Loss.ofClaim(name, volume.claim(), Loss.POSSIBLY + "the missing directory of " + volume.claim())).toList();
+      return volumes.bound().stream()
+          .map(Volume::local)
+          .filter(volume ->
+              inspected.contains(volume.node())
+                  && inventory.isMissing(volume)
+                  && inventory.successor(volume).isEmpty())
+          .map(volume ->
+              Loss.ofClaim(
+                  name,
+                  volume.claim(),
+                  Loss.POSSIBLY + "the missing directory of " + volume.claim()))
+          .toList();
     }
-    return inventory.copies().stream().filter(copy -> copy.node().equals(node) && copy.directory().isPresent())
-        .filter(copy -> volumes.finishedWith(node, copy.path()).filter(record -> record.stage() != Transfer.Stage.LEFTOVER || isDispensable(inventory, copy, record)).isEmpty())
+    return inventory.copies().stream()
+        .filter(copy -> copy.node().equals(node) && copy.directory().isPresent())
+        .filter(copy ->
+            volumes
+                .finishedWith(node, copy.path())
+                .filter(record ->
+                    record.stage() != Transfer.Stage.LEFTOVER
+                        || isDispensable(inventory, copy, record))
+                .isEmpty())
         .map(copy -> {
-          Loss loss = Loss.ofClaim(name, copy.claim().toString(), "the %s copy %s of %s".formatted(copy.kind().word(), copy.id(), copy.claim()));
-          return copy.kind() == Copy.Kind.DELETED && !isNeeded(inventory, copy) ? loss.onlyNamed() : loss;
-        }).toList();
+          Loss loss =
+              Loss.ofClaim(
+                  name,
+                  copy.claim().toString(),
+                  "the %s copy %s of %s".formatted(copy.kind().word(), copy.id(), copy.claim()));
+          return copy.kind() == Copy.Kind.DELETED && !isNeeded(inventory, copy)
+              ? loss.onlyNamed()
+              : loss;
+        })
+        .toList();
   }
 
-  /** A canceled transfer could not check whether a claim had used its directory, if that node was down. */
+  /**
+   * A canceled transfer could not check whether a claim had used its directory, if that node was
+   * down.
+   */
   private static boolean isDispensable(Inventory inventory, Copy copy, Transfer record) {
-    return !isNeeded(inventory, copy) && (record.isLeftByMove() || copy.directory().flatMap(VolumeDirectory::activated).isEmpty());
+    return !isNeeded(inventory, copy)
+        && (record.isLeftByMove()
+            || copy.directory().flatMap(VolumeDirectory::activated).isEmpty());
   }
 
   /** A restore of etcd may have brought back its claim, or an outdated record. */
   private static boolean isNeeded(Inventory inventory, Copy copy) {
-    return inventory.volumes().find(copy.claim()).map(Volume::local).filter(inventory::isMissing).isPresent();
+    return inventory
+        .volumes()
+        .find(copy.claim())
+        .map(Volume::local)
+        .filter(inventory::isMissing)
+        .isPresent();
   }
 }

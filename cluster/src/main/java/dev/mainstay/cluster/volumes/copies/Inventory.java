@@ -1,14 +1,10 @@
 package dev.mainstay.cluster.volumes.copies;
 
-import java.util.concurrent.ConcurrentHashMap;
-
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.ClusterVolumes;
 import dev.mainstay.cluster.volumes.PersistentVolumes;
-import dev.mainstay.cluster.volumes.Volume;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.cluster.volumes.disks.Directories;
@@ -18,7 +14,6 @@ import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
-import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.time.Instant;
 import java.util.Comparator;
@@ -27,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,7 +31,8 @@ import java.util.stream.Stream;
 public final class Inventory {
   private final ClusterVolumes volumes;
   private final Map<String, NodeDisks> disks;
-  private final Set<String> unknown; private final Set<String> unreadable;
+  private final Set<String> unknown;
+  private final Set<String> unreadable;
   private final List<Copy> copies;
 
   /**
@@ -44,7 +41,8 @@ public final class Inventory {
    * @param unknown the Nodes of the cluster file whose disks could not be inspected
    * @param unreadable those of them that have responded with an error
    */
-  private Inventory(ClusterVolumes volumes, List<NodeDisks> disks, Set<String> unknown, Set<String> unreadable) {
+  private Inventory(
+      ClusterVolumes volumes, List<NodeDisks> disks, Set<String> unknown, Set<String> unreadable) {
     this.unreadable = Set.copyOf(unreadable);
     this.volumes = volumes;
     this.disks = disks.stream().collect(Collectors.toMap(NodeDisks::node, one -> one));
@@ -62,14 +60,18 @@ public final class Inventory {
       VolumeContext context, ClusterVolumes volumes, Predicate<NodeSpec> reachable)
       throws InterruptedException {
     Set<String> unknown = new HashSet<>(context.nodeNames());
-    List<String> paths = volumes.paths(); Set<String> unreadable = ConcurrentHashMap.newKeySet();
+    List<String> paths = volumes.paths();
+    Set<String> unreadable = ConcurrentHashMap.newKeySet();
     List<NodeDisks> disks =
         FanOut.present(
             unknown.stream().filter(node -> reachable.test(context.require(node))).toList(),
             node -> {
               try {
                 return Optional.of(new Directories(context, node).scan(paths));
-              } catch (Failure failure) { if (failure instanceof Failure.Failed) { unreadable.add(node); }
+              } catch (Failure failure) {
+                if (failure instanceof Failure.Failed) {
+                  unreadable.add(node);
+                }
                 return Optional.empty();
               }
             });

@@ -54,7 +54,7 @@ public record NodeDisks(
     Map<String, List<String>> lines = KeyedLines.parse(output);
     Function<String, List<String>> all = key -> lines.getOrDefault(key, List.of());
     Map<String, Map<String, String>> records = new HashMap<>();
-    for (String line : all.apply("record")) {
+    for (String line : all.apply("recorded")) {
       String[] fields = line.split("\t", 2);
       String[] entry = fields[fields.length - 1].split(" ", 2);
       if (fields.length == 2 && entry.length == 2) {

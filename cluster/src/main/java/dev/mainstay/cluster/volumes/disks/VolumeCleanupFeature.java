@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.volumes.disks;
 
-import java.io.IOException;
-
 import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
@@ -11,6 +9,7 @@ import dev.mainstay.model.ChartValues;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.ssh.Shell;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -35,9 +35,11 @@ public record DiscardVolumes(Transfer transfer) implements VolumeAction {
   }
 
   @Override
- public List<ClaimName> saved() { return claims(); }
+  public List<ClaimName> saved() {
+    return claims();
+  }
 
-@Override
+  @Override
   public void run(VolumeContext context, Progress progress) throws InterruptedException {
     if (isUntouched(context)) {
       Optional<String> why = new LostVolumes(context, transfer.source()).whyNotResume(claims());

@@ -31,9 +31,11 @@ import java.util.Optional;
 public record RecoverVolumes(List<ClaimName> claims, Duration timeout, boolean keepsOld)
     implements VolumeAction {
   @Override
- public List<ClaimName> saved() { return claims(); }
+  public List<ClaimName> saved() {
+    return claims();
+  }
 
-@Override
+  @Override
   public void run(VolumeContext context, Progress progress) throws InterruptedException {
     Optional<Transfer> open = context.volumes().unfinished(claims.getFirst());
     if (open.isEmpty()) {

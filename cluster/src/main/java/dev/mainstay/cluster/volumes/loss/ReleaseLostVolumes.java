@@ -28,9 +28,11 @@ import java.util.Optional;
 public record ReleaseLostVolumes(String node, List<ClaimName> claims, boolean isOff)
     implements VolumeAction {
   @Override
- public List<ClaimName> saved() { return claims(); }
+  public List<ClaimName> saved() {
+    return claims();
+  }
 
-@Override
+  @Override
   public void run(VolumeContext context, Progress progress) throws InterruptedException {
     LostVolumes lost = new LostVolumes(context, node);
     if (!isOff && !lost.isFenced()) {

@@ -26,9 +26,11 @@ record MoveVolumes(Transfer transfer, AddonSupply tools, Duration timeout) imple
   }
 
   @Override
- public List<ClaimName> saved() { return claims(); }
+  public List<ClaimName> saved() {
+    return claims();
+  }
 
-@Override
+  @Override
   public void run(VolumeContext context, Progress progress) throws InterruptedException {
     run(context, () -> {}, progress);
   }

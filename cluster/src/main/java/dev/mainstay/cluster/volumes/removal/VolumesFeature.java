@@ -21,7 +21,6 @@ import dev.mainstay.cluster.volumes.status.DiskHealth;
 import dev.mainstay.cluster.volumes.status.VolumeHealth;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
@@ -29,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -175,9 +173,10 @@ public final class VolumesFeature implements Feature {
               List.of(),
               clock);
       try {
-        Inventory inventory = Inventory.query(context, context.volumes(), node -> cluster.facts().host(node.name()).isPresent());
-        List<Problem> problems =
-            new ArrayList<>(new DiskHealth(context, inventory).problems());
+        Inventory inventory =
+            Inventory.query(
+                context, context.volumes(), node -> cluster.facts().host(node.name()).isPresent());
+        List<Problem> problems = new ArrayList<>(new DiskHealth(context, inventory).problems());
         problems.addAll(new VolumeHealth(context).problems(inventory.volumes()));
         return new StatusProbe.Findings(problems);
       } catch (Failure unknown) {

@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.volumes.repair;
 
-import dev.mainstay.engine.Apply.Progress;
-
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
@@ -14,6 +12,7 @@ import dev.mainstay.cluster.volumes.copies.Copy;
 import dev.mainstay.cluster.volumes.disks.Directories;
 import dev.mainstay.cluster.volumes.transfer.Rebind;
 import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.BuiltInAddon;
 import java.util.List;
 import tools.jackson.databind.json.JsonMapper;

@@ -19,7 +19,6 @@ import dev.mainstay.cluster.volumes.repair.PlanRepairs;
 import dev.mainstay.cluster.volumes.repair.Repair;
 import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.model.Message;
-import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import tools.jackson.databind.node.MissingNode;
@@ -61,7 +59,8 @@ public record DiskHealth(VolumeContext context, Inventory inventory) {
         .filter(copy -> !repaired.contains(copy.claim()))
         .flatMap(copy -> ofCopy(copy).stream())
         .forEach(problems::add);
-    inventory.unreadable().stream().sorted()
+    inventory.unreadable().stream()
+        .sorted()
         .forEach(node ->
             problems.add(
                 Queries.unchecked(context.shortName(node), "the directories of its volumes")));

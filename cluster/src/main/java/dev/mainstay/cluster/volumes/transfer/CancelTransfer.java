@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.volumes.transfer;
 
-import dev.mainstay.engine.Apply.Progress;
-
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.Disk;
 import dev.mainstay.cluster.volumes.Transfer;
@@ -11,6 +9,7 @@ import dev.mainstay.cluster.volumes.VolumePlan;
 import dev.mainstay.cluster.volumes.disks.Directories;
 import dev.mainstay.cluster.volumes.disks.NodeDisks;
 import dev.mainstay.cluster.volumes.disks.VolumeDirectory;
+import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;

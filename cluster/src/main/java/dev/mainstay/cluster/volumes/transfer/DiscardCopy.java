@@ -1,12 +1,11 @@
 package dev.mainstay.cluster.volumes.transfer;
 
-import dev.mainstay.engine.Apply.Progress;
-
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.VolumeAction;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.copies.Copy;
 import dev.mainstay.cluster.volumes.disks.Directories;
+import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.Failure;
 import java.util.List;
 

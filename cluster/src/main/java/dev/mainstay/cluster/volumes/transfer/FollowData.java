@@ -1,9 +1,5 @@
 package dev.mainstay.cluster.volumes.transfer;
 
-import java.util.ArrayList;
-
-import dev.mainstay.engine.Apply.Progress;
-
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.cluster.volumes.VolumeAction;
@@ -11,8 +7,10 @@ import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.disks.Directories;
 import dev.mainstay.cluster.volumes.disks.NodeDisks;
 import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.Failure;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**

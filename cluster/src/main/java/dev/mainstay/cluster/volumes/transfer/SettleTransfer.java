@@ -1,13 +1,12 @@
 package dev.mainstay.cluster.volumes.transfer;
 
-import dev.mainstay.engine.Apply.Progress;
-
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.cluster.volumes.VolumeAction;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.disks.Directories;
 import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.engine.Apply.Progress;
 import java.time.Duration;
 import java.util.List;
 

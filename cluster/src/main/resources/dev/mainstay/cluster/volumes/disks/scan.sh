@@ -1,5 +1,5 @@
 # Lists the directories of volumes with their records. $@: more parents to search. Changes nothing.
-# Needs: volumes/disks/records
+# Needs: node volumes/disks/parents
 shopt -s nullglob
 parents=$(volume_parents "$@")
 echo "cluster $(identity clusterId)"
@@ -12,7 +12,7 @@ while IFS= read -r parent; do
   places=("$parent/" "$parent"/.[k]ept/ "$parent"/.[d]eleted/)
   find -L "${places[@]}" -ignore_readdir_race -mindepth 1 -maxdepth 1 -type d ! -name '.*' ! -name '*[[:cntrl:]]*' \
     -exec stat -L -c 'directory %W %Z %n' {} + -empty -printf 'empty %p\n'
-  for record in "$parent"/.mainstay/*; do
-    while IFS= read -r line; do echo "record $parent/${record##*/}"$'\t'"$line"; done < "$record"
+  for file in "$parent"/.mainstay/*; do
+    while IFS= read -r line; do echo "recorded $parent/${file##*/}"$'\t'"$line"; done < "$file"
   done
 done <<< "$parents"

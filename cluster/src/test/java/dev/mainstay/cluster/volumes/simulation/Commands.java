@@ -1,40 +1,40 @@
 package dev.mainstay.cluster.volumes.simulation;
 
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.volumes.VolumePlan;
-import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.volumes.restore.RestoreRequest;
-import dev.mainstay.cluster.volumes.repair.PlanRepairs;
-import tools.jackson.databind.node.ObjectNode;
-import dev.mainstay.model.KubernetesName;
-import dev.mainstay.cluster.volumes.VolumeContext;
-import dev.mainstay.controller.volumes.LocalVolume;
-import java.nio.file.Path;
-import dev.mainstay.model.AddonSource;
-import dev.mainstay.model.Problem;
-import dev.mainstay.model.Architecture;
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.bundle.addons.AddonSupply;
+import dev.mainstay.bundle.addons.Pack;
 import dev.mainstay.cluster.nodes.data.FindNodeData;
+import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.VolumeAction;
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.VolumePlan;
+import dev.mainstay.cluster.volumes.copies.Inventory;
+import dev.mainstay.cluster.volumes.move.PlanMoves;
+import dev.mainstay.cluster.volumes.repair.PlanRepairs;
+import dev.mainstay.cluster.volumes.repair.Repair;
+import dev.mainstay.cluster.volumes.restore.PlanRestores;
+import dev.mainstay.cluster.volumes.restore.RestoreRequest;
+import dev.mainstay.cluster.volumes.status.DiskHealth;
+import dev.mainstay.cluster.volumes.status.VolumeHealth;
+import dev.mainstay.cluster.volumes.transfer.ChooseCopy;
+import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.controller.volumes.Snapshot;
 import dev.mainstay.engine.Step;
-import dev.mainstay.cluster.volumes.restore.PlanRestores;
-import dev.mainstay.cluster.volumes.repair.Repair;
-import dev.mainstay.bundle.addons.AddonSupply;
-import dev.mainstay.cluster.volumes.transfer.ChooseCopy;
-import dev.mainstay.cluster.volumes.status.DiskHealth;
-import java.util.stream.Stream;
-import dev.mainstay.cluster.volumes.ClaimName;
-import java.util.Map;
-import java.util.Set;
-import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.volumes.copies.Inventory;
-import dev.mainstay.bundle.addons.Pack;
-import dev.mainstay.cluster.volumes.status.VolumeHealth;
-import dev.mainstay.cluster.volumes.move.PlanMoves;
+import dev.mainstay.model.AddonSource;
+import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
-import java.util.Optional;
+import dev.mainstay.model.KubernetesName;
+import dev.mainstay.model.Problem;
+import java.nio.file.Path;
 import java.time.Duration;
-import dev.mainstay.cluster.volumes.VolumeAction;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs the real plans of the commands in a {@link World}.
@@ -80,7 +80,6 @@ record Commands(World world, ClusterSpec spec, Duration timeout) {
     }
   }
 
-
   Commands(World world) {
     this(world, World.SPEC, TIMEOUT);
   }
@@ -107,7 +106,9 @@ record Commands(World world, ClusterSpec spec, Duration timeout) {
 
   List<String> move(String name, String node) throws InterruptedException {
     VolumeContext context = context();
-    return run(new PlanMoves(context, context.volumes(), new Tools(), timeout).toNode(claim(name), context.require(node)));
+    return run(
+        new PlanMoves(context, context.volumes(), new Tools(), timeout)
+            .toNode(claim(name), context.require(node)));
   }
 
   VolumePlan planRestore(RestoreRequest request) throws InterruptedException {
@@ -116,7 +117,8 @@ record Commands(World world, ClusterSpec spec, Duration timeout) {
 
   List<String> restore(String name, String backup, String copy) throws InterruptedException {
     world.ledger.replaced.add("shop/" + name);
-    return run(planRestore(new RestoreRequest(List.of(claim(name)), backup, "", Optional.empty(), copy)));
+    return run(
+        planRestore(new RestoreRequest(List.of(claim(name)), backup, "", Optional.empty(), copy)));
   }
 
   List<String> undo(String name) throws InterruptedException {
@@ -135,18 +137,30 @@ record Commands(World world, ClusterSpec spec, Duration timeout) {
 
   /** The part of an apply that repairs volumes. */
   List<String> apply() throws InterruptedException {
-    return run(VolumePlan.of("volumes/repair", "", new PlanRepairs(context(), inventory(), timeout).forApply(_ -> false, Set.of()).stream().map(Repair::part).toList()));
+    return run(
+        VolumePlan.of(
+            "volumes/repair",
+            "",
+            new PlanRepairs(context(), inventory(), timeout)
+                .forApply(_ -> false, Set.of()).stream().map(Repair::part).toList()));
   }
 
-  List<String> restoreEtcd(Map<String, Map<String, ObjectNode>> backup) throws InterruptedException {
+  List<String> restoreEtcd(Map<String, Map<String, ObjectNode>> backup)
+      throws InterruptedException {
     world.api.restore(backup);
     world.tick();
-    return world.has(World.Guard.FOLLOWING) ? run(new PlanRepairs(context(), inventory(), timeout).afterRestore()) : List.of();
+    return world.has(World.Guard.FOLLOWING)
+        ? run(new PlanRepairs(context(), inventory(), timeout).afterRestore())
+        : List.of();
   }
 
   Snapshot backUp(String name) {
     LocalVolume volume = world.volume(name).orElseThrow();
-    return world.bucket.add(volume, SimulatedBucket.OURS, Optional.ofNullable(world.containers.get(name)).orElseThrow().directory().writes, world.now++);
+    return world.bucket.add(
+        volume,
+        SimulatedBucket.OURS,
+        Optional.ofNullable(world.containers.get(name)).orElseThrow().directory().writes,
+        world.now++);
   }
 
   /** What the gate finds on a node. */
@@ -156,6 +170,9 @@ record Commands(World world, ClusterSpec spec, Duration timeout) {
 
   List<Problem> status() throws InterruptedException {
     Inventory inventory = inventory();
-    return Stream.concat(new DiskHealth(context(), inventory).problems().stream(), new VolumeHealth(context()).problems(inventory.volumes()).stream()).toList();
+    return Stream.concat(
+            new DiskHealth(context(), inventory).problems().stream(),
+            new VolumeHealth(context()).problems(inventory.volumes()).stream())
+        .toList();
   }
 }

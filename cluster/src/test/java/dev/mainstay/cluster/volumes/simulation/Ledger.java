@@ -1,14 +1,15 @@
 package dev.mainstay.cluster.volumes.simulation;
 
-import java.util.Map;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.HashMap;
-import java.util.function.Predicate;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Mutable: what each claim has acknowledged, and the rules. It knows only writes and consent, and
@@ -37,7 +38,9 @@ final class Ledger {
     }
     assertThat(directory).as("the directory with which a pod of %s starts", claim).isNotEmpty();
     if (!replaced.contains(claim) && !ambiguous.contains(claim)) {
-      assertThat(directory).as("the data with which a pod of %s starts", claim).containsAnyOf(expected, last.getOrDefault(claim, expected));
+      assertThat(directory)
+          .as("the data with which a pod of %s starts", claim)
+          .containsAnyOf(expected, last.getOrDefault(claim, expected));
     }
   }
 
@@ -61,7 +64,8 @@ final class Ledger {
 
   /** Releases the data that {@code isAccepted} for its claim, if it is on no disk now. */
   void accept(Predicate<String> isAccepted, Predicate<Integer> exists) {
-    owed.entrySet().removeIf(entry -> isAccepted.test(entry.getValue()) && !exists.test(entry.getKey()));
+    owed.entrySet()
+        .removeIf(entry -> isAccepted.test(entry.getValue()) && !exists.test(entry.getKey()));
   }
 
   /** The last write of the claim with that UID, unless its loss was accepted. */
@@ -70,6 +74,9 @@ final class Ledger {
   }
 
   void check(Predicate<Integer> exists) {
-    owed.forEach((write, claim) -> assertThat(exists.test(write)).as("whether a disk has the write %d of %s", write, claim).isTrue());
+    owed.forEach((write, claim) ->
+        assertThat(exists.test(write))
+            .as("whether a disk has the write %d of %s", write, claim)
+            .isTrue());
   }
 }

@@ -1,20 +1,21 @@
 package dev.mainstay.cluster.volumes.simulation;
 
-import java.util.Random;
-import dev.mainstay.model.Failure;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Set;
-import java.util.Optional;
-import dev.mainstay.cluster.volumes.transfer.ChooseCopy;
-import dev.mainstay.cluster.nodes.data.FindNodeData;
-import java.util.stream.IntStream;
-import dev.mainstay.cluster.volumes.PersistentVolumes;
-import dev.mainstay.model.KubernetesName;
-import org.junit.jupiter.params.provider.EnumSource;
-import dev.mainstay.engine.FanOut;
-import org.junit.jupiter.api.Test;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.nodes.data.FindNodeData;
+import dev.mainstay.cluster.volumes.PersistentVolumes;
+import dev.mainstay.cluster.volumes.transfer.ChooseCopy;
+import dev.mainstay.engine.FanOut;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.KubernetesName;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A move from w1 to w2. The world also checks, between any two commands, that no write is lost. */
 final class MoveFaultsTest {
@@ -24,7 +25,8 @@ final class MoveFaultsTest {
     return world;
   }
 
-  private static void interruptedMove(World world, World.Fault fault, int command) throws InterruptedException {
+  private static void interruptedMove(World world, World.Fault fault, int command)
+      throws InterruptedException {
     world.down.clear();
     world.begin(fault, command);
     try {
@@ -42,17 +44,21 @@ final class MoveFaultsTest {
   private static void hasOneCompleteCopyOn(World world, String node) {
     world.tick();
     assertThat(nodeOfPod(world)).isEqualTo(node);
-    assertThat(world.disks.values().stream().flatMap(disk -> disk.directories.keySet().stream())).containsExactly(world.volume("data").orElseThrow().path());
+    assertThat(world.disks.values().stream().flatMap(disk -> disk.directories.keySet().stream()))
+        .containsExactly(world.volume("data").orElseThrow().path());
     assertThat(world.api.transfers()).isEmpty();
-    assertThat(PersistentVolumes.reclaimPolicy(world.volume("data").orElseThrow())).isEqualTo("Delete");
+    assertThat(PersistentVolumes.reclaimPolicy(world.volume("data").orElseThrow()))
+        .isEqualTo("Delete");
   }
 
   /** The runs mostly wait, so all of them run in parallel. */
-  private static void atEachCommand(FanOut.Task<Integer, Boolean> scenario) throws InterruptedException {
+  private static void atEachCommand(FanOut.Task<Integer, Boolean> scenario)
+      throws InterruptedException {
     World whole = world();
     new Commands(whole).move("data", "w2");
     hasOneCompleteCopyOn(whole, "w2");
-    assertThat(FanOut.map(IntStream.range(0, whole.commands).boxed().toList(), scenario)).contains(true);
+    assertThat(FanOut.map(IntStream.range(0, whole.commands).boxed().toList(), scenario))
+        .contains(true);
   }
 
   @ParameterizedTest
@@ -90,9 +96,15 @@ final class MoveFaultsTest {
         return false;
       }
       for (String node : List.of("w1", "w2")) {
-        assertThat(new FindNodeData(world.context(World.SPEC)).unfinishedTransfer(new KubernetesName(World.nodeName(node)), Set.of())).isPresent();
+        assertThat(
+                new FindNodeData(world.context(World.SPEC))
+                    .unfinishedTransfer(new KubernetesName(World.nodeName(node)), Set.of()))
+            .isPresent();
       }
-      new Commands(world).run(new ChooseCopy(world.context(World.SPEC), Commands.TIMEOUT).undo(Commands.claim("data")));
+      new Commands(world)
+          .run(
+              new ChooseCopy(world.context(World.SPEC), Commands.TIMEOUT)
+                  .undo(Commands.claim("data")));
       hasOneCompleteCopyOn(world, "w1");
       return true;
     });

@@ -1,26 +1,25 @@
 package dev.mainstay.cluster.volumes.simulation;
 
-import dev.mainstay.controller.volumes.LocalVolume;
-
-import java.time.Duration;
-
-import dev.mainstay.cluster.nodes.gate.Loss;
-import tools.jackson.databind.node.ObjectNode;
-import dev.mainstay.cluster.api.Fields;
-import dev.mainstay.model.Problem;
-import java.util.stream.IntStream;
-import dev.mainstay.controller.volumes.Snapshot;
-import java.util.ArrayList;
-import java.util.Random;
-import java.util.HashSet;
-import dev.mainstay.cluster.volumes.ClaimName;
-import dev.mainstay.model.Failure;
-import java.util.Map;
-import java.util.Set;
-import dev.mainstay.model.ClusterSpec;
-import java.util.Optional;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.controller.volumes.Snapshot;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Problem;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Mutable: a seeded mix of commands and accidents, after which the cluster must recover. */
 final class Sequence {
@@ -59,7 +58,8 @@ final class Sequence {
       recover();
       return Optional.empty();
     } catch (AssertionError | Failure broken) {
-      return Optional.of("seed %d:%s\n  %s".formatted(seed, broken.getMessage(), String.join("\n  ", story)));
+      return Optional.of(
+          "seed %d:%s\n  %s".formatted(seed, broken.getMessage(), String.join("\n  ", story)));
     }
   }
 
@@ -74,7 +74,8 @@ final class Sequence {
       return;
     }
     switch (random.nextInt(20)) {
-      case 0, 1, 2 -> command("move " + claim + " to " + node, claim, commands -> commands.move(claim, node));
+      case 0, 1, 2 ->
+          command("move " + claim + " to " + node, claim, commands -> commands.move(claim, node));
       case 3, 4 -> backUp(claim);
       case 5, 6 -> command("restore " + claim, claim, commands -> restore(commands, claim));
       case 7 -> command("undo " + claim, claim, commands -> commands.undo(claim));
@@ -109,11 +110,16 @@ final class Sequence {
     ClusterSpec spec = random.nextInt(10) == 0 ? World.WITHOUT_W3 : World.SPEC;
     World.Fault fault = pick(List.of(World.Fault.values()));
     int at = hasFault ? random.nextInt(45) : -1;
-    story.add(name + (hasFault ? ", " + fault + " at " + at : "") + (spec == World.SPEC ? "" : ", from an old checkout"));
+    story.add(
+        name
+            + (hasFault ? ", " + fault + " at " + at : "")
+            + (spec == World.SPEC ? "" : ", from an old checkout"));
     world.begin(fault, at);
     boolean isClean = false;
     try {
-      command.run(new Commands(world, spec, Commands.FAULT_TIMEOUT)).forEach(step -> story.add("    " + step));
+      command
+          .run(new Commands(world, spec, Commands.FAULT_TIMEOUT))
+          .forEach(step -> story.add("    " + step));
       isClean = spec == World.SPEC && world.down.isEmpty();
     } catch (Failure.Usage refused) {
       story.add("    " + refused.what());
@@ -126,15 +132,25 @@ final class Sequence {
       disturbed.addAll(claim.isEmpty() ? CLAIMS : List.of(claim));
     }
     world.tick();
-    world.ledger.replaced.removeIf(one -> world.containers.containsKey(ClaimName.parse(one).name())
-        && world.api.transfers().stream().noneMatch(transfer -> !transfer.hasFinished() && transfer.claims().contains(ClaimName.parse(one))));
+    world.ledger.replaced.removeIf(one ->
+        world.containers.containsKey(ClaimName.parse(one).name())
+            && world.api.transfers().stream()
+                .noneMatch(transfer ->
+                    !transfer.hasFinished() && transfer.claims().contains(ClaimName.parse(one))));
     return isClean;
   }
 
   private List<String> restore(Commands commands, String claim) throws InterruptedException {
     List<String> steps = commands.restore(claim, "", "");
-    if (!world.bucket.ofCluster("shop/" + claim, SimulatedBucket.OURS).isEmpty() && !disturbed.contains(claim)) {
-      world.bucket.ofCluster("shop/" + claim, "other").forEach(foreign -> assertThat(steps).as("a restore").noneMatch(step -> step.contains(foreign.id().substring(0, 8))));
+    if (!world.bucket.ofCluster("shop/" + claim, SimulatedBucket.OURS).isEmpty()
+        && !disturbed.contains(claim)) {
+      world
+          .bucket
+          .ofCluster("shop/" + claim, "other")
+          .forEach(foreign ->
+              assertThat(steps)
+                  .as("a restore")
+                  .noneMatch(step -> step.contains(foreign.id().substring(0, 8))));
     }
     return steps;
   }
@@ -153,16 +169,22 @@ final class Sequence {
       world.bucket.damage("shop/" + claim, pick(own), random.nextBoolean());
     } else {
       story.add("a second cluster backs up " + claim);
-      world.volume(claim).ifPresent(volume -> IntStream.range(0, 3).forEach(_ -> world.bucket.add(volume, "other", List.of(-1), world.now++)));
+      world
+          .volume(claim)
+          .ifPresent(volume ->
+              IntStream.range(0, 3)
+                  .forEach(_ -> world.bucket.add(volume, "other", List.of(-1), world.now++)));
     }
   }
 
   private void restoreEtcd(int number) throws InterruptedException {
     disturbed.forEach(claim -> world.ledger.ambiguous.add("shop/" + claim));
     // A claim that this backup shows as deleted may start empty.
-    etcdBackups.get(number).getOrDefault("persistentvolumes", Map.of()).values().stream().filter(volume -> Fields.text(volume, "/status/phase").equals("Released"))
+    etcdBackups.get(number).getOrDefault("persistentvolumes", Map.of()).values().stream()
+        .filter(volume -> Fields.text(volume, "/status/phase").equals("Released"))
         .forEach(volume -> world.ledger.forget(new LocalVolume(volume).claim()));
-    if (!command("restore etcd " + number, "", commands -> commands.restoreEtcd(etcdBackups.get(number)))) {
+    if (!command(
+        "restore etcd " + number, "", commands -> commands.restoreEtcd(etcdBackups.get(number)))) {
       // Nothing is reserved, so a new claim may start empty. Its data must still stay.
       CLAIMS.forEach(claim -> world.ledger.forget("shop/" + claim));
       CLAIMS.forEach(claim -> world.ledger.ambiguous.add("shop/" + claim));
@@ -178,7 +200,8 @@ final class Sequence {
     story.add("replace " + node + ": " + Loss.join(losses));
     if (losses.stream().noneMatch(Loss::needsConsent)) {
       wipe(node);
-      world.ledger.accept(claim -> losses.stream().anyMatch(loss -> loss.name().equals(claim)), world::exists);
+      world.ledger.accept(
+          claim -> losses.stream().anyMatch(loss -> loss.name().equals(claim)), world::exists);
     }
   }
 
@@ -201,15 +224,26 @@ final class Sequence {
     story.add("recover");
     world.down.clear();
     world.tick();
-    Commands commands = new Commands(world, World.SPEC, Duration.ofSeconds(20)); commands.apply().forEach(step -> story.add("    " + step));
+    Commands commands = new Commands(world, World.SPEC, Duration.ofSeconds(20));
+    commands.apply().forEach(step -> story.add("    " + step));
     assertThat(commands.apply()).as("a second apply").isEmpty();
     List<Problem> problems = commands.status();
-    world.api.claims().forEach((name, claim) -> {
-      Optional<Integer> newest = world.ledger.newest(Fields.text(claim, "/metadata/uid"));
-      if (!world.containers.containsKey(name)) {
-        assertThat(problems).as("the status of %s, whose pod waits", name).anyMatch(problem -> problem.where().contains("shop/" + name));
-        assertThat(newest.filter(_ -> !disturbed.contains(name) && !world.ledger.replaced.contains("shop/" + name))).as("the data of %s, whose pod waits", name).isEmpty();
-      }
-    });
+    world
+        .api
+        .claims()
+        .forEach((name, claim) -> {
+          Optional<Integer> newest = world.ledger.newest(Fields.text(claim, "/metadata/uid"));
+          if (!world.containers.containsKey(name)) {
+            assertThat(problems)
+                .as("the status of %s, whose pod waits", name)
+                .anyMatch(problem -> problem.where().contains("shop/" + name));
+            assertThat(
+                    newest.filter(_ ->
+                        !disturbed.contains(name)
+                            && !world.ledger.replaced.contains("shop/" + name)))
+                .as("the data of %s, whose pod waits", name)
+                .isEmpty();
+          }
+        });
   }
 }

@@ -1,25 +1,25 @@
 package dev.mainstay.cluster.volumes.simulation;
 
-import tools.jackson.databind.JsonNode;
-import java.util.stream.Collectors;
-import tools.jackson.databind.json.JsonMapper;
-import java.util.Map;
-import dev.mainstay.cluster.volumes.Transfer;
-import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.volumes.PersistentVolumes;
-import java.util.TreeMap;
-import tools.jackson.databind.node.ObjectNode;
-import java.util.function.LongSupplier;
-import dev.mainstay.controller.volumes.LocalVolume;
-import dev.mainstay.cluster.api.Fields;
-import java.time.Instant;
-import dev.mainstay.cluster.volumes.Pods;
-import java.util.List;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import static dev.mainstay.cluster.volumes.VolumeObjects.node;
 import static dev.mainstay.cluster.volumes.VolumeObjects.yaml;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.fixture.FakeApi;
+import dev.mainstay.cluster.volumes.PersistentVolumes;
+import dev.mainstay.cluster.volumes.Pods;
+import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.controller.volumes.LocalVolume;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Mutable: the objects in etcd, and the requests that concern volumes. */
 final class SimulatedApi {
@@ -36,9 +36,19 @@ final class SimulatedApi {
   SimulatedApi(LongSupplier now, List<String> nodes) {
     this.now = now;
     nodes.forEach(name -> all("nodes").put(name, node(name, "", "")));
-    all("storageclasses").put("local-path", yaml("{metadata: {name: local-path}, provisioner: rancher.io/local-path, reclaimPolicy: Delete}"));
+    all("storageclasses")
+        .put(
+            "local-path",
+            yaml(
+                "{metadata: {name: local-path}, provisioner: rancher.io/local-path, reclaimPolicy:"
+                    + " Delete}"));
     for (String name : List.of("shop", "local-path-storage")) {
-      all("namespaces").put(name, yaml("metadata: {name: %s, labels: {pod-security.kubernetes.io/enforce: privileged}}", name));
+      all("namespaces")
+          .put(
+              name,
+              yaml(
+                  "metadata: {name: %s, labels: {pod-security.kubernetes.io/enforce: privileged}}",
+                  name));
     }
   }
 
@@ -67,14 +77,20 @@ final class SimulatedApi {
     objects = copy(backup);
   }
 
-  private static Map<String, Map<String, ObjectNode>> copy(Map<String, Map<String, ObjectNode>> from) {
+  private static Map<String, Map<String, ObjectNode>> copy(
+      Map<String, Map<String, ObjectNode>> from) {
     Map<String, Map<String, ObjectNode>> copy = new TreeMap<>();
-    from.forEach((resource, byName) -> byName.forEach((name, object) -> copy.computeIfAbsent(resource, _ -> new TreeMap<>()).put(name, object.deepCopy())));
+    from.forEach((resource, byName) ->
+        byName.forEach((name, object) ->
+            copy.computeIfAbsent(resource, _ -> new TreeMap<>()).put(name, object.deepCopy())));
     return copy;
   }
 
   ObjectNode create(String resource, ObjectNode object) {
-    object.withObject("/metadata").put("uid", "%08x".formatted(++uids)).put("creationTimestamp", Instant.ofEpochSecond(now.getAsLong()).toString());
+    object
+        .withObject("/metadata")
+        .put("uid", "%08x".formatted(++uids))
+        .put("creationTimestamp", Instant.ofEpochSecond(now.getAsLong()).toString());
     all(resource).put(Fields.text(object, "/metadata/name"), object);
     return object;
   }
@@ -85,15 +101,25 @@ final class SimulatedApi {
   }
 
   private String respond(ApiRequest request) {
-    String[] path = request.toString().replaceFirst("^\\w+ /(api|apis/[^/]+)/v1/(namespaces/[^/]+/)?", "").split("/", -1);
+    String[] path =
+        request
+            .toString()
+            .replaceFirst("^\\w+ /(api|apis/[^/]+)/v1/(namespaces/[^/]+/)?", "")
+            .split("/", -1);
     Map<String, ObjectNode> all = all(path[0]);
     JsonNode body = JsonMapper.shared().readTree(request.body());
     boolean isDryRun = request.path().contains("dryRun");
     if (path.length == 1) {
-      return request.method().equals("GET") ? response(200, JsonMapper.shared().valueToTree(Map.of("items", all.values()))) : post(path[0], (ObjectNode) body, isDryRun);
+      return request.method().equals("GET")
+          ? response(200, JsonMapper.shared().valueToTree(Map.of("items", all.values())))
+          : post(path[0], (ObjectNode) body, isDryRun);
     }
     if (path[1].equals("local-path-config")) {
-      return response(200, yaml("data: {config.json: '{\"nodePathMap\": [{\"paths\": [\"%s\"]}]}'}", SimulatedDisk.PARENT));
+      return response(
+          200,
+          yaml(
+              "data: {config.json: '{\"nodePathMap\": [{\"paths\": [\"%s\"]}]}'}",
+              SimulatedDisk.PARENT));
     }
     if (request.header().contains("apply-patch")) {
       all.put(path[1], (ObjectNode) body);
@@ -108,9 +134,12 @@ final class SimulatedApi {
         all.remove(path[1]);
       }
     } else if (request.method().equals("DELETE") && path[0].equals("persistentvolumes")) {
-      assertThat(PersistentVolumes.reclaimPolicy(new LocalVolume(object))).as("the policy of a volume that Mainstay deletes").isEqualTo("Retain");
+      assertThat(PersistentVolumes.reclaimPolicy(new LocalVolume(object)))
+          .as("the policy of a volume that Mainstay deletes")
+          .isEqualTo("Retain");
       object.withObject("/metadata").put("deletionTimestamp", "now");
-    } else if (request.method().equals("DELETE") || (request.method().equals("POST") && !isDryRun)) {
+    } else if (request.method().equals("DELETE")
+        || (request.method().equals("POST") && !isDryRun)) {
       all.remove(path[1]);
     }
     return response(200, object);
@@ -123,9 +152,13 @@ final class SimulatedApi {
       }
       body.withObject("/metadata").put("namespace", "shop");
     } else {
-      assertThat(PersistentVolumes.startsEmpty(new LocalVolume(body))).as("whether a new volume can start empty").isFalse();
+      assertThat(PersistentVolumes.startsEmpty(new LocalVolume(body)))
+          .as("whether a new volume can start empty")
+          .isFalse();
     }
-    return all(resource).containsKey(Fields.text(body, "/metadata/name")) ? response(409, body) : response(201, isDryRun ? body : create(resource, body));
+    return all(resource).containsKey(Fields.text(body, "/metadata/name"))
+        ? response(409, body)
+        : response(201, isDryRun ? body : create(resource, body));
   }
 
   private static void merge(ObjectNode object, JsonNode patch) {

@@ -1,14 +1,15 @@
 package dev.mainstay.cluster.volumes.simulation;
 
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.function.LongSupplier;
-import java.util.TreeMap;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /** Mutable: the volumes on one node. It does what the scripts do, which DirectoriesIT runs. */
 final class SimulatedDisk {
@@ -52,14 +53,28 @@ final class SimulatedDisk {
 
   String scan() {
     StringBuilder out = new StringBuilder("cluster ours\ndisk " + space + " " + PARENT + "\n");
-    directories.forEach((path, one) -> out.append("directory %d %d %s\n%s".formatted(one.created, one.changed, path, one.writes.isEmpty() ? "empty " + path + "\n" : "")));
-    records.forEach((path, lines) -> lines.forEach(line -> out.append("record " + path + "\t" + line + "\n")));
+    directories.forEach((path, one) ->
+        out.append(
+            "directory %d %d %s\n%s"
+                .formatted(
+                    one.created,
+                    one.changed,
+                    path,
+                    one.writes.isEmpty() ? "empty " + path + "\n" : "")));
+    records.forEach((path, lines) ->
+        lines.forEach(line -> out.append("recorded " + path + "\t" + line + "\n")));
     return out.toString();
   }
 
   String inspect(List<String> paths) {
     return "machine x86_64\nspace 1000000 1000000 4096\n"
-        + paths.stream().map(directories::get).map(one -> one == null ? "directory 0 \n" : "directory %d 1-%d\n".formatted(one.writes.size(), one.created)).collect(Collectors.joining());
+        + paths.stream()
+            .map(directories::get)
+            .map(one ->
+                one == null
+                    ? "directory 0 \n"
+                    : "directory %d 1-%d\n".formatted(one.writes.size(), one.created))
+            .collect(Collectors.joining());
   }
 
   /** False if it is missing. */
@@ -96,7 +111,9 @@ final class SimulatedDisk {
   private void move(String from, String to) {
     Directory directory = directories.remove(from);
     if (directory != null) {
-      assertThat(directories.getOrDefault(to, new Directory(0)).writes).as("what a rename replaces").isEmpty();
+      assertThat(directories.getOrDefault(to, new Directory(0)).writes)
+          .as("what a rename replaces")
+          .isEmpty();
       directory.changed = now.getAsLong();
       directories.put(to, directory);
     }

@@ -1,32 +1,32 @@
 package dev.mainstay.cluster.volumes.simulation;
 
-import dev.mainstay.cluster.volumes.loss.RecoverVolumes;
-import tools.jackson.databind.node.ObjectNode;
-import java.util.function.Supplier;
-import java.util.Optional;
-import dev.mainstay.model.Failure;
-import dev.mainstay.cluster.volumes.VolumeContext;
-import dev.mainstay.cluster.volumes.VolumePlan;
-import dev.mainstay.engine.FanOut;
-import dev.mainstay.cluster.volumes.PersistentVolumes;
-import dev.mainstay.cluster.volumes.transfer.Rebind;
-import dev.mainstay.cluster.volumes.VolumeObjects;
-import dev.mainstay.ssh.Output;
-import dev.mainstay.cluster.nodes.gate.Loss;
-import java.util.function.Predicate;
-import dev.mainstay.cluster.volumes.Transfer;
-import dev.mainstay.controller.volumes.Snapshot;
-import org.junit.jupiter.api.BeforeEach;
-import dev.mainstay.cluster.volumes.ClaimName;
-import dev.mainstay.cluster.volumes.restore.RestoreRequest;
-import dev.mainstay.cluster.volumes.copies.Copy;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import dev.mainstay.controller.volumes.LocalVolume;
+import static dev.mainstay.cluster.volumes.simulation.Commands.claim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import static dev.mainstay.cluster.volumes.simulation.Commands.claim;
+import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.volumes.PersistentVolumes;
+import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.VolumeObjects;
+import dev.mainstay.cluster.volumes.VolumePlan;
+import dev.mainstay.cluster.volumes.copies.Copy;
+import dev.mainstay.cluster.volumes.loss.RecoverVolumes;
+import dev.mainstay.cluster.volumes.restore.RestoreRequest;
+import dev.mainstay.cluster.volumes.transfer.Rebind;
+import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.controller.volumes.Snapshot;
+import dev.mainstay.engine.FanOut;
+import dev.mainstay.model.Failure;
+import dev.mainstay.ssh.Output;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Single incidents. The world checks all the time that no acknowledged write is lost. */
 final class VolumeFaultsTest {
@@ -40,16 +40,22 @@ final class VolumeFaultsTest {
 
   private String nodeOf(String name) {
     world.tick();
-    return Optional.ofNullable(world.containers.get(name)).map(World.Container::node).orElse("waiting");
+    return Optional.ofNullable(world.containers.get(name))
+        .map(World.Container::node)
+        .orElse("waiting");
   }
 
   private List<Integer> writesOf(String name) {
     world.tick();
-    return List.copyOf(Optional.ofNullable(world.containers.get(name)).orElseThrow().directory().writes);
+    return List.copyOf(
+        Optional.ofNullable(world.containers.get(name)).orElseThrow().directory().writes);
   }
 
   private List<String> status() throws InterruptedException {
-    return commands.status().stream().map(problem -> problem.severity().word() + " " + problem.code().id() + " " + problem.where()).toList();
+    return commands.status().stream()
+        .map(problem ->
+            problem.severity().word() + " " + problem.code().id() + " " + problem.where())
+        .toList();
   }
 
   private List<Copy> copies(String name) throws InterruptedException {
@@ -66,7 +72,11 @@ final class VolumeFaultsTest {
   }
 
   /** Kills {@code command} at each of its steps in turn, until {@code isReached}. */
-  private static World interrupted(Supplier<World> create, FanOut.Task<Commands, List<String>> command, Predicate<World> isReached) throws InterruptedException {
+  private static World interrupted(
+      Supplier<World> create,
+      FanOut.Task<Commands, List<String>> command,
+      Predicate<World> isReached)
+      throws InterruptedException {
     for (int at = 0; at < 100; at++) {
       World world = create.get();
       world.begin(World.Fault.KILLED_AFTER, at);
@@ -99,10 +109,11 @@ final class VolumeFaultsTest {
     List<Integer> restored = writesOf("two");
     List<Integer> newer = writesOf("three");
 
-    assertThat(commands.restoreEtcd(backup)).satisfiesExactly(
-        step -> assertThat(step).contains("shop/one", "on w1", "on w2"),
-        step -> assertThat(step).contains("reserve", "shop/three"),
-        step -> assertThat(step).contains("shop/two"));
+    assertThat(commands.restoreEtcd(backup))
+        .satisfiesExactly(
+            step -> assertThat(step).contains("shop/one", "on w1", "on w2"),
+            step -> assertThat(step).contains("reserve", "shop/three"),
+            step -> assertThat(step).contains("shop/two"));
 
     world.createClaim("three", "w1", false);
     assertThat(nodeOf("one")).isEqualTo("w1");
@@ -118,10 +129,13 @@ final class VolumeFaultsTest {
     world.api.restore(backup);
 
     assertThat(nodeOf("one")).isEqualTo("waiting");
-    assertThat(commands.losses("w1")).singleElement().matches(loss -> loss.needsConsent() && loss.name().equals("shop/one"));
+    assertThat(commands.losses("w1"))
+        .singleElement()
+        .matches(loss -> loss.needsConsent() && loss.name().equals("shop/one"));
     assertThat(status()).containsExactly("error volume-directory-missing shop/one");
     world.stop("w1");
-    assertThat(Loss.join(commands.losses("w1"))).isEqualTo("possibly the missing directory of shop/one");
+    assertThat(Loss.join(commands.losses("w1")))
+        .isEqualTo("possibly the missing directory of shop/one");
     world.down.clear();
     commands.apply();
     assertThat(nodeOf("one")).isEqualTo("w1");
@@ -134,7 +148,9 @@ final class VolumeFaultsTest {
 
     assertThat(commands.losses("w3")).singleElement().matches(Loss::needsConsent);
     assertThat(commands.apply()).isEmpty();
-    assertThat(status()).contains("warning observation-failed w2").noneMatch(line -> line.startsWith("error"));
+    assertThat(status())
+        .contains("warning observation-failed w2")
+        .noneMatch(line -> line.startsWith("error"));
   }
 
   @Test
@@ -142,7 +158,9 @@ final class VolumeFaultsTest {
     world.createClaim("two", "w2", false);
     List.of("one", "two").forEach(commands::backUp);
     world.ledger.replaced.addAll(List.of("shop/one", "shop/two"));
-    commands.run(commands.planRestore(new RestoreRequest(List.of(claim("one"), claim("two")), "", "", Optional.empty(), "")));
+    commands.run(
+        commands.planRestore(
+            new RestoreRequest(List.of(claim("one"), claim("two")), "", "", Optional.empty(), "")));
     World.Container other = world.containers.get("two");
 
     assertThat(commands.undo("one")).singleElement().asString().doesNotContain("shop/two");
@@ -163,7 +181,10 @@ final class VolumeFaultsTest {
     LocalVolume volume = world.volume("old").orElseThrow();
     assertThat(PersistentVolumes.reclaimPolicy(volume)).isEqualTo("Delete");
 
-    world.disk("m1").directories.put("/elsewhere", world.disk("w1").directories.remove(volume.path()));
+    world
+        .disk("m1")
+        .directories
+        .put("/elsewhere", world.disk("w1").directories.remove(volume.path()));
     restartPod("old");
 
     assertThat(nodeOf("old")).isEqualTo("waiting");
@@ -175,21 +196,33 @@ final class VolumeFaultsTest {
   void anUnmountedDiskDoesNotBringBackTheDataOfAnEarlierClaim() throws InterruptedException {
     world.deleteClaim("one");
     world.createClaim("one", "w1", false);
-    world.disk("m1").directories.put("/elsewhere", world.disk("w1").directories.remove(world.volume("one").orElseThrow().path()));
+    world
+        .disk("m1")
+        .directories
+        .put(
+            "/elsewhere",
+            world.disk("w1").directories.remove(world.volume("one").orElseThrow().path()));
 
     assertThat(commands.apply()).isEmpty();
-    assertThatThrownBy(() -> commands.discard("one", "")).hasMessageContaining("its own directory is missing");
+    assertThatThrownBy(() -> commands.discard("one", ""))
+        .hasMessageContaining("its own directory is missing");
   }
 
   @Test
-  void aDeletedClaimIsNamedButBlocksNothingAndComesBackWithoutABucket() throws InterruptedException {
+  void aDeletedClaimIsNamedButBlocksNothingAndComesBackWithoutABucket()
+      throws InterruptedException {
     List<Integer> before = writesOf("one");
     world.deleteClaim("one");
 
-    assertThat(commands.losses("w2")).singleElement().matches(loss -> !loss.needsConsent() && loss.name().equals("shop/one"));
+    assertThat(commands.losses("w2"))
+        .singleElement()
+        .matches(loss -> !loss.needsConsent() && loss.name().equals("shop/one"));
     assertThat(status()).isEmpty();
     world.createClaim("one", "w1", false);
-    assertThat(commands.restore("one", "", "")).singleElement().asString().contains("deleted with its claim");
+    assertThat(commands.restore("one", "", ""))
+        .singleElement()
+        .asString()
+        .contains("deleted with its claim");
     assertThat(writesOf("one")).containsAll(before);
     assertThat(world.hosts.scripts()).noneMatch(script -> script.contains("backup"));
   }
@@ -197,7 +230,11 @@ final class VolumeFaultsTest {
   @Test
   void aShortDiskIsReportedWithItsLargestClaims() throws InterruptedException {
     world.disk("w2").space = "100000 4096 1000 1000 yes";
-    assertThat(commands.status()).singleElement().matches(problem -> !problem.isError()).asString().contains("410 MB left", "shop/one (1 kB)");
+    assertThat(commands.status())
+        .singleElement()
+        .matches(problem -> !problem.isError())
+        .asString()
+        .contains("410 MB left", "shop/one (1 kB)");
     world.disk("w2").space = "100000 4096 0 1000 yes";
     assertThat(status()).containsExactly("error volume-disk-full w2");
   }
@@ -205,11 +242,21 @@ final class VolumeFaultsTest {
   @Test
   void aVolumeThatTheProvisionerCannotDeleteIsNamedAndRepaired() throws InterruptedException {
     world.isProvisionerBlocked = true;
-    world.api.all("namespaces").values().forEach(namespace -> namespace.withObject("/metadata/labels").put("pod-security.kubernetes.io/enforce", "baseline"));
+    world
+        .api
+        .all("namespaces")
+        .values()
+        .forEach(namespace ->
+            namespace
+                .withObject("/metadata/labels")
+                .put("pod-security.kubernetes.io/enforce", "baseline"));
     world.deleteClaim("one");
     world.now += 61;
 
-    assertThat(status()).containsExactly("error volume-needs-repair addons.local-storage", "warning volume-needs-repair shop/one");
+    assertThat(status())
+        .containsExactly(
+            "error volume-needs-repair addons.local-storage",
+            "warning volume-needs-repair shop/one");
     commands.apply();
     assertThat(status()).isEmpty();
     assertThat(world.api.volumes()).isEmpty();
@@ -223,28 +270,57 @@ final class VolumeFaultsTest {
     world.stop("w2");
     world.ledger.replaced.add("shop/one");
     VolumeContext context = commands.context();
-    Transfer recovery = context.save(Transfer.of(Transfer.Kind.RECOVERY, "", SimulatedDisk.PARENT,
-        List.of(new Transfer.Item(world.volume("one").orElseThrow().object(), "", "", Optional.of(new Transfer.Origin("shop/one", backup.backup().orElseThrow(), backup.path(), false)))), context.now()).at(Transfer.Stage.SWITCHING));
+    Transfer recovery =
+        context.save(
+            Transfer.of(
+                    Transfer.Kind.RECOVERY,
+                    "",
+                    SimulatedDisk.PARENT,
+                    List.of(
+                        new Transfer.Item(
+                            world.volume("one").orElseThrow().object(),
+                            "",
+                            "",
+                            Optional.of(
+                                new Transfer.Origin(
+                                    "shop/one",
+                                    backup.backup().orElseThrow(),
+                                    backup.path(),
+                                    false)))),
+                    context.now())
+                .at(Transfer.Stage.SWITCHING));
     new Rebind(context).hold(recovery);
     new RecoverVolumes(recovery.claims(), Commands.TIMEOUT, true).run(context, _ -> {});
 
     assertThat(nodeOf("one")).isEqualTo("w1");
-    assertThat(commands.losses("w2")).singleElement().matches(loss -> loss.needsConsent() && loss.name().equals("shop/one"));
+    assertThat(commands.losses("w2"))
+        .singleElement()
+        .matches(loss -> loss.needsConsent() && loss.name().equals("shop/one"));
     world.down.clear();
     assertThat(commands.apply()).singleElement().asString().startsWith("set aside");
   }
 
   @Test
   void aMoveKeepsAPolicyThatWasSetDuringItsCopy() throws InterruptedException {
-    world.hosts.answer("volumes/move/open", _ -> {
-      world.api.volumes().values().forEach(volume -> volume.withObject("/spec").put("persistentVolumeReclaimPolicy", "Retain"));
-      return new Output(0, "certificate", "");
-    });
+    world.hosts.answer(
+        "volumes/move/open",
+        _ -> {
+          world
+              .api
+              .volumes()
+              .values()
+              .forEach(volume ->
+                  volume.withObject("/spec").put("persistentVolumeReclaimPolicy", "Retain"));
+          return new Output(0, "certificate", "");
+        });
     commands.move("one", "w1");
     commands.backUp("one");
     commands.run(commands.planRestore(restoreAs("two")));
 
-    assertThat(world.api.volumes().values()).hasSize(2).allMatch(volume -> PersistentVolumes.reclaimPolicy(new LocalVolume(volume)).equals("Retain"));
+    assertThat(world.api.volumes().values())
+        .hasSize(2)
+        .allMatch(
+            volume -> PersistentVolumes.reclaimPolicy(new LocalVolume(volume)).equals("Retain"));
   }
 
   @Test
@@ -256,7 +332,9 @@ final class VolumeFaultsTest {
     VolumePlan plan = commands.planRestore(restoreAs("two"));
 
     assertThat(plan.plan().steps().getFirst().what()).contains("the existing claim shop/two");
-    assertThat(plan.losses()).singleElement().matches(loss -> loss.needsConsent() && loss.name().equals("shop/two"));
+    assertThat(plan.losses())
+        .singleElement()
+        .matches(loss -> loss.needsConsent() && loss.name().equals("shop/two"));
   }
 
   @Test
@@ -264,13 +342,20 @@ final class VolumeFaultsTest {
     String id = commands.backUp("one").id().substring(0, 8);
     assertThatThrownBy(() -> ClaimName.parse("default/a..b")).isInstanceOf(Failure.Usage.class);
     world.api.rejectsDryRuns = true;
-    assertThatThrownBy(() -> commands.planRestore(restoreAs("two"))).hasMessageContaining("exceeded quota");
+    assertThatThrownBy(() -> commands.planRestore(restoreAs("two")))
+        .hasMessageContaining("exceeded quota");
     world.api.rejectsDryRuns = false;
     world.api.rejectsClaims = true;
 
-    assertThatThrownBy(() -> commands.run(commands.planRestore(restoreAs("two")))).hasMessageContaining("exceeded quota");
+    assertThatThrownBy(() -> commands.run(commands.planRestore(restoreAs("two"))))
+        .hasMessageContaining("exceeded quota");
 
-    assertThat(commands.status()).singleElement().asString().contains("volumes restore shop/one --backup " + id + " --to w2 --as shop/two", "volumes undo shop/two");
+    assertThat(commands.status())
+        .singleElement()
+        .asString()
+        .contains(
+            "volumes restore shop/one --backup " + id + " --to w2 --as shop/two",
+            "volumes undo shop/two");
     commands.undo("two");
     assertThat(status()).isEmpty();
     assertThat(world.api.transfers()).isEmpty();
@@ -298,8 +383,15 @@ final class VolumeFaultsTest {
     commands.move("one", "w1");
     Copy restored = copies("one").getFirst();
 
-    assertThat(first).singleElement().asString().contains(original.id(), "replaced by a restore at " + original.time());
-    assertThat(commands.undo("one")).singleElement().asString().contains(restored.id(), "replaced by an undo").doesNotContain(original.id());
+    assertThat(first)
+        .singleElement()
+        .asString()
+        .contains(original.id(), "replaced by a restore at " + original.time());
+    assertThat(commands.undo("one"))
+        .singleElement()
+        .asString()
+        .contains(restored.id(), "replaced by an undo")
+        .doesNotContain(original.id());
   }
 
   @Test
@@ -316,9 +408,19 @@ final class VolumeFaultsTest {
   }
 
   @Test
-  void cancelingTheMoveOfADeletedClaimKeepsWhatItsPodWroteOnTheTarget() throws InterruptedException {
-    World killed = interrupted(VolumeFaultsTest::withClaim, run -> run.move("one", "w1"),
-        state -> state.containers.values().stream().anyMatch(container -> container.node().equals("w1")) && state.volume("one").map(PersistentVolumes::reclaimPolicy).equals(Optional.of("Delete")));
+  void cancelingTheMoveOfADeletedClaimKeepsWhatItsPodWroteOnTheTarget()
+      throws InterruptedException {
+    World killed =
+        interrupted(
+            VolumeFaultsTest::withClaim,
+            run -> run.move("one", "w1"),
+            state ->
+                state.containers.values().stream()
+                        .anyMatch(container -> container.node().equals("w1"))
+                    && state
+                        .volume("one")
+                        .map(PersistentVolumes::reclaimPolicy)
+                        .equals(Optional.of("Delete")));
     killed.deleteClaim("one");
 
     new Commands(killed).undo("one");
@@ -328,17 +430,24 @@ final class VolumeFaultsTest {
 
   @Test
   void aMoveFromABackupOfEtcdNeverOverwritesOrDeletesItsTarget() throws InterruptedException {
-    World killed = interrupted(VolumeFaultsTest::withClaim, run -> run.move("one", "w1"), state -> !state.disk("w1").directories.isEmpty());
+    World killed =
+        interrupted(
+            VolumeFaultsTest::withClaim,
+            run -> run.move("one", "w1"),
+            state -> !state.disk("w1").directories.isEmpty());
     Commands later = new Commands(killed);
     var backup = killed.api.backUp();
     later.move("one", "w1");
     killed.api.restore(backup);
 
-    assertThatThrownBy(() -> later.move("one", "w1")).hasMessageContaining("would overwrite newer data");
+    assertThatThrownBy(() -> later.move("one", "w1"))
+        .hasMessageContaining("would overwrite newer data");
     later.undo("one");
     later.apply();
     killed.tick();
-    assertThat(killed.containers.values()).singleElement().matches(container -> container.node().equals("w1"));
+    assertThat(killed.containers.values())
+        .singleElement()
+        .matches(container -> container.node().equals("w1"));
   }
 
   /** Release 0.3.0 left them in place, without records, and in one record for all claims. */
@@ -346,11 +455,21 @@ final class VolumeFaultsTest {
   void theKeptCopiesOfTheLastReleaseAreListedSetAsideAndUsable() throws InterruptedException {
     world.now += 5;
     world.disk("w2").create("/data/pvc-00000001_shop_one.0123abcd").writes.add(-7);
-    ObjectNode old = PersistentVolumes.at(world.volume("one").orElseThrow().object(), World.nodeName("w2"), "/data/pvc-00000001_shop_one.0123abcd");
+    ObjectNode old =
+        PersistentVolumes.at(
+            world.volume("one").orElseThrow().object(),
+            World.nodeName("w2"),
+            "/data/pvc-00000001_shop_one.0123abcd");
     ObjectNode record = VolumeObjects.yaml("metadata: {name: mainstay-volume-0123abcd}");
-    record.putObject("data").put("transfer", """
-        {"id":"0123abcd","started":1798761600,"kind":"UNDO","stage":"KEPT","source":"w2.demo.internal","target":"w2.demo.internal","awaitsPod":true,
-         "items":[{"volume":%s,"identity":"","directory":"/data/pvc-00000001_shop_one","origin":null}]}""".formatted(old));
+    record
+        .putObject("data")
+        .put(
+            "transfer",
+            """
+            {"id":"0123abcd","started":1798761600,"kind":"UNDO","stage":"KEPT","source":"w2.demo.internal","target":"w2.demo.internal","awaitsPod":true,
+             "items":[{"volume":%s,"identity":"","directory":"/data/pvc-00000001_shop_one","origin":null}]}\
+            """
+                .formatted(old));
     world.api.all("configmaps").put("mainstay-volume-0123abcd", record);
 
     assertThat(status()).containsExactly("warning volume-needs-repair shop/one");

@@ -1,14 +1,15 @@
 package dev.mainstay.cluster.volumes.simulation;
 
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Set;
-import java.util.Comparator;
-import org.junit.jupiter.params.provider.EnumSource;
-import dev.mainstay.engine.FanOut;
-import org.junit.jupiter.api.Test;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.engine.FanOut;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The newest data of a claim stays on a disk, unless a person accepted its loss or the disk has
@@ -21,13 +22,20 @@ final class VolumeSimulationTest {
   /** The sequences mostly wait, so many run in parallel. */
   private static final int BATCH = 32;
 
-  private static List<String> violations(long first, int count, Set<World.Guard> removed) throws InterruptedException {
-    return FanOut.present(LongStream.range(first, first + count).boxed().toList(), seed -> new Sequence(seed, removed).run());
+  private static List<String> violations(long first, int count, Set<World.Guard> removed)
+      throws InterruptedException {
+    return FanOut.present(
+        LongStream.range(first, first + count).boxed().toList(),
+        seed -> new Sequence(seed, removed).run());
   }
 
   @Test
   void noSequenceLosesData() throws InterruptedException {
-    assertThat(violations(SEED, SEQUENCES, Set.of()).stream().sorted(Comparator.comparing(String::length)).limit(3)).isEmpty();
+    assertThat(
+            violations(SEED, SEQUENCES, Set.of()).stream()
+                .sorted(Comparator.comparing(String::length))
+                .limit(3))
+        .isEmpty();
   }
 
   @ParameterizedTest

@@ -1,6 +1,6 @@
 # Records the cluster of new volumes, and deletes the directories of deleted claims when their time is over or their disk runs short.
 # mainstay-volume-cleanup.timer runs it.
-# Needs: pods volumes/disks/records volumes/transfer
+# Needs: volumes/disks/records volumes/transfer
 node='@NODE@' keep='@SECONDS@' configured='@PARENT@'
 
 # $1: the type. $2: the reason. $3: the message, which must not need quoting.
