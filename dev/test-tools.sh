@@ -101,6 +101,7 @@ provide_test_tools() {
   is_left_out root || find_promtool || LEFT_OUT[promtool]="promtool is missing"
   find_postgres || LEFT_OUT[postgres]="PostgreSQL's server programs are missing"
   find_s3_server || LEFT_OUT[rclone]="rclone 1.65 or later is missing"
+  find_go_program restic 0.18.1 github.com/restic/restic/cmd/restic && ! is_left_out rclone || LEFT_OUT[restic]="restic or rclone is missing"
 }
 
 provide_lint_tools() {

@@ -51,6 +51,13 @@ groups:
         annotations:
           summary: "{{ $labels.node }} cannot upload etcd backups to the bucket."
           description: Run mainstay status to see the reason.
+      - alert: MainstayVolumeNotBackedUp
+        expr: time() > mainstay_volume_backup_overdue_seconds
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.claim }} on {{ $labels.node }} has had no good backup for two intervals."
+          description: Run mainstay status to see the reason.
       - alert: MainstayProxyDown
         expr: mainstay_proxy_up == 0
         for: 5m

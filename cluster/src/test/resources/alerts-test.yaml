@@ -112,3 +112,11 @@ tests:
       - expr: count by (target) (ALERTS{alertname="MainstayNodeDead", alertstate="firing"})
         eval_time: 2h
         exp_samples: [{labels: '{target="w1"}', value: 1}, {labels: '{target="w2"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'mainstay_volume_backup_overdue_seconds{node="w1",claim="a/one"}', values: '3600x180'}
+      - {series: 'mainstay_volume_backup_overdue_seconds{node="w2",claim="a/two"}', values: '99999x180'}
+    promql_expr_test:
+      - expr: count by (node) (ALERTS{alertname="MainstayVolumeNotBackedUp", alertstate="firing"})
+        eval_time: 2h
+        exp_samples: [{labels: '{node="w1"}', value: 1}]

@@ -156,6 +156,8 @@ final class ScriptsTest {
           "verify/serve",
           "verify/streams",
           "verify/write",
+          "volumes/backup/identity",
+          "volumes/backup/secrets",
           // These can run for hours, so they have their own lock.
           "volumes/backup/now",
           "volumes/backup/restore",

@@ -39,6 +39,7 @@ public final class ControllerProgram {
   /** The dependencies of the module {@code controller}, each with one of its classes. */
   private static final Map<String, String> LIBRARIES =
       Map.of(
+          "bcprov.jar", "org/bouncycastle/crypto/generators/SCrypt.class",
           "jackson-annotations.jar", "com/fasterxml/jackson/annotation/JsonProperty.class",
           "jackson-core.jar", "tools/jackson/core/JsonParser.class",
           "jackson-databind.jar", "tools/jackson/databind/ObjectMapper.class");

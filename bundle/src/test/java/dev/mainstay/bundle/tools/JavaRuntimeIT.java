@@ -87,6 +87,7 @@ final class JavaRuntimeIT {
             "child openjdk 25",
             "https 200\nhttps 200\n",
             "json Lease[holder=m1, renewed=1970-01-01T00:00:00Z, votes=[1]]",
+            "key true",
             "logged",
             "providers 1");
   }

@@ -1,5 +1,8 @@
 package dev.mainstay.bundle.tools;
 
+import dev.mainstay.controller.volumes.bucket.Sha256;
+import dev.mainstay.controller.volumes.restic.KeyFile;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -14,6 +17,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -41,6 +45,11 @@ final class RuntimeProbe {
     JsonMapper json = JsonMapper.shared();
     String text = json.writeValueAsString(new Lease("m1", Instant.EPOCH, List.of(1)));
     System.out.println("json " + json.readValue(text, Lease.class));
+    try (InputStream in = RuntimeProbe.class.getResourceAsStream("restic-key.json")) {
+      byte[] content = Objects.requireNonNull(in).readAllBytes();
+      KeyFile key = KeyFile.parse("keys/" + Sha256.of(content), content).orElseThrow();
+      System.out.println("key " + key.hasPassword("secret".getBytes(StandardCharsets.UTF_8)));
+    }
 
     // These load service providers from other modules than java.base.
     System.getLogger("probe").log(System.Logger.Level.INFO, "logged");

@@ -52,9 +52,9 @@ public final class VolumesText {
                 backup.id(),
                 backup.time().toString(),
                 Sizes.text(backup.bytes()),
-                backup.kind()));
+                backup.kind() + (backup.isForeign() ? ", from another cluster" : "")));
     return ProblemText.below(
         result.backups().isEmpty() ? "No backups." : table.toString().stripTrailing(),
-        result.problems());
+        result.problemsAndNotices());
   }
 }

@@ -7,6 +7,7 @@ import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Mutable: collects what the features observe for one plan. */
 public final class Observation {
@@ -62,6 +63,19 @@ public final class Observation {
   /** Makes {@code fact} available through {@link PlanInput#find}. */
   public void record(Object fact) {
     input = input.with(fact);
+  }
+
+  /** Adds files whose content depends on an observation. They must be among a feature's paths. */
+  public void addFiles(NodeFiles more) {
+    NodeFiles files = input.files();
+    input =
+        new PlanInput(
+            input.cluster(),
+            input.bundle(),
+            input.clusterId(),
+            (node, host) ->
+                Stream.concat(files.of(node, host).stream(), more.of(node, host).stream()).toList(),
+            input.observed());
   }
 
   public void warn(Problem warning) {

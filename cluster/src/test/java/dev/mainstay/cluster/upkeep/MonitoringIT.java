@@ -6,6 +6,7 @@ import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.controller.host.Settings;
 import dev.mainstay.controller.report.Metrics;
+import dev.mainstay.controller.volumes.BackupMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +70,7 @@ final class MonitoringIT extends ScriptSandbox {
     assertThat(
             result.out()
                 + Scripts.onHost("etcd/etcd-backup")
+                + BackupMetrics.text(Map.of(), _ -> Instant.EPOCH, 0)
                 + Metrics.of(
                     new Settings("demo", "m1", "", "", 0, 0, 0, 0),
                     new dev.mainstay.controller.report.Report(0, 0, List.of(), Map.of(), Map.of()),

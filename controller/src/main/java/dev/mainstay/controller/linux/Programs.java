@@ -2,10 +2,12 @@ package dev.mainstay.controller.linux;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -14,7 +16,18 @@ import java.util.concurrent.TimeoutException;
 
 /** Runs programs of the host. */
 public final class Programs {
+  private static final Duration POLL = Duration.ofMillis(100);
+
   private Programs() {}
+
+  /** Observes a running program. */
+  public interface Watch {
+    /** Is called several times a second. If it throws, the program is killed. */
+    void check();
+
+    /** Receives each line of the error output, on another thread. */
+    default void read(String line) {}
+  }
 
   /** The exit status and both outputs of a program. */
   public record Result(int status, String output, String errors) {}
@@ -36,14 +49,24 @@ public final class Programs {
 
   /** The same with a stream. The result of a program that fails early takes precedence. */
   public static Result run(Duration timeout, Input input, String... command) {
-    Process process = start(new ProcessBuilder(command));
+    return run(timeout, input, new ProcessBuilder(command), () -> {});
+  }
+
+  /** The same with a {@code watch}, which can end the program early. */
+  public static Result run(Duration timeout, Input input, ProcessBuilder program, Watch watch) {
+    List<String> command = program.command();
+    long start = System.nanoTime();
+    Process process = start(program);
     try {
       Future<byte[]> output = readAll(process.getInputStream());
-      Future<byte[]> errors = readAll(process.getErrorStream());
+      Future<byte[]> errors = readLines(process.getErrorStream(), watch);
       FutureTask<Boolean> writer = new FutureTask<>(() -> write(input, process));
       Thread.ofPlatform().daemon().start(writer);
-      if (!process.waitFor(timeout)) {
-        throw new TimeoutException();
+      while (!process.waitFor(timeout.compareTo(POLL) < 0 ? timeout : POLL)) {
+        if (System.nanoTime() - start >= timeout.toNanos()) {
+          throw new TimeoutException();
+        }
+        watch.check();
       }
       if (!writer.get(5, TimeUnit.SECONDS) && process.exitValue() == 0) {
         throw new IOException("it did not read its input");
@@ -54,16 +77,16 @@ public final class Programs {
           new String(errors.get(5, TimeUnit.SECONDS), UTF_8));
     } catch (TimeoutException late) {
       throw new IllegalStateException(
-          command[0] + " did not finish within " + timeout.toSeconds() + " s", late);
+          command.getFirst() + " did not finish within " + timeout.toSeconds() + " s", late);
     } catch (IOException | ExecutionException failed) {
       if (failed.getCause() instanceof IllegalStateException ofInput) {
         throw ofInput;
       }
       throw new IllegalStateException(
-          "cannot run " + command[0] + ": " + failed.getMessage(), failed);
+          "cannot run " + command.getFirst() + ": " + failed.getMessage(), failed);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException(command[0] + " was interrupted", interrupted);
+      throw new IllegalStateException(command.getFirst() + " was interrupted", interrupted);
     } finally {
       if (process.isAlive()) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -103,6 +126,28 @@ public final class Programs {
     } catch (IOException failed) {
       throw new IllegalStateException(failed.getMessage(), failed);
     }
+  }
+
+  private static Future<byte[]> readLines(InputStream stream, Watch watch) {
+    FutureTask<byte[]> task =
+        new FutureTask<>(() -> {
+          ByteArrayOutputStream all = new ByteArrayOutputStream();
+          ByteArrayOutputStream line = new ByteArrayOutputStream();
+          try (stream) {
+            for (int next; (next = stream.read()) >= 0; ) {
+              all.write(next);
+              if (next == '\n') {
+                watch.read(line.toString(UTF_8));
+                line.reset();
+              } else {
+                line.write(next);
+              }
+            }
+          }
+          return all.toByteArray();
+        });
+    Thread.ofPlatform().daemon().start(task);
+    return task;
   }
 
   private static Future<byte[]> readAll(InputStream stream) {

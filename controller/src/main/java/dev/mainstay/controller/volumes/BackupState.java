@@ -1,7 +1,10 @@
 package dev.mainstay.controller.volumes;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.mainstay.controller.api.Json;
+import dev.mainstay.controller.volumes.copy.Obstacle;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,17 +16,66 @@ import tools.jackson.databind.JsonNode;
  *
  * @param path the directory of the volume; a restored volume has another one
  * @param error why the last attempt failed; empty if it succeeded
+ * @param obstacle present if that attempt has saved only a live backup
+ * @param findings what else the backups have shown
  */
-public record BackupState(String path, Optional<Backup> last, String error) {
+public record BackupState(
+    String path,
+    Optional<Backup> last,
+    String error,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Obstacle> obstacle,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Findings> findings) {
   public static final String ANNOTATION = "mainstay.dev/volume-backups";
 
   private record States(Map<String, BackupState> volumes) {}
 
+  /**
+   * Times are in seconds since the epoch, or 0.
+   *
+   * @param lastGood set while the last backup is live against the claim's wish: the time of the
+   *     last one that was not, or else of the first one that was
+   * @param large the largest backup that stays because the volume's size has collapsed
+   * @param lastLarge the short ID of the newest such backup
+   * @param repaired when damage in the bucket was last repaired
+   * @param lost how many backups were still damaged after that repair
+   */
+  public record Findings(
+      long lastGood, Optional<Backup> large, String lastLarge, long repaired, int lost) {
+    public static final Findings NONE = new Findings(0, Optional.empty(), "", 0, 0);
+
+    public Findings {
+      large = Objects.requireNonNullElse(large, Optional.empty());
+      lastLarge = Objects.requireNonNullElse(lastLarge, "");
+      if (!lastLarge.matches("([0-9a-f]{8})?") || (lastGood | repaired) >>> 36 != 0) {
+        throw new IllegalArgumentException("not the findings of a backup");
+      }
+    }
+  }
+
+  public BackupState(String path, Optional<Backup> last, String error) {
+    this(path, last, error, Optional.empty(), Optional.empty());
+  }
+
   public BackupState {
+    obstacle = Objects.requireNonNullElse(obstacle, Optional.empty());
+    findings = Objects.requireNonNullElse(findings, Optional.empty());
     path = Objects.requireNonNullElse(path, "");
     last = Objects.requireNonNullElse(last, Optional.empty());
     String line = Objects.requireNonNullElse(error, "").replaceAll("[\\p{Cc} ]+", " ").strip();
     error = line.substring(0, Math.min(line.length(), 300));
+  }
+
+  /** This state after an attempt that has saved nothing. */
+  BackupState failed(String why) {
+    return new BackupState(path, last, why, Optional.empty(), findings);
+  }
+
+  /** When the last backup started that is what its claim asks for. */
+  public Optional<Instant> lastGood() {
+    return findings
+        .filter(found -> found.lastGood() != 0)
+        .map(found -> Instant.ofEpochSecond(found.lastGood()))
+        .or(() -> last.map(Backup::started));
   }
 
   /** The state of {@code volume} in the annotation of {@code node}. */

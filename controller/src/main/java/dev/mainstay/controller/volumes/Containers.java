@@ -10,11 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -24,13 +25,8 @@ import tools.jackson.databind.JsonNode;
  * @param script the command for the steps of {@link AgentSettings#SCRIPT}
  */
 record Containers(List<Container> all, List<String> script) {
-  /** The script resumes the containers by itself soon after this time. */
-  static final Duration LONGEST_PAUSE = Duration.ofSeconds(60);
-
-  /** A command that hangs would keep the node from backing up its other volumes. */
+  /** A command that hangs would keep its volume from getting any backup. */
   private static final Duration LONGEST_SILENCE = Duration.ofMinutes(10);
-
-  private static final Duration STEP = Duration.ofSeconds(10);
 
   /** The marker follows only a complete output. A pipeline fails if any of its commands fails. */
   private static final String DUMP =
@@ -43,22 +39,28 @@ record Containers(List<Container> all, List<String> script) {
       $shell -e $options -c "$1" && printf %s "$2"
       """;
 
-  /** {@code id} is that of the container runtime. */
-  record Container(String name, String id) {}
+  /** {@code id} is that of the container runtime. {@code writes} is false for read-only mounts. */
+  record Container(String name, String id, boolean writes) {}
 
   static List<Container> using(LocalVolume volume, List<JsonNode> pods) {
     List<Container> found = new ArrayList<>();
     for (JsonNode pod : pods) {
       List<String> names = volume.namesIn(pod);
-      List<String> mounting =
-          Stream.concat(
-                  pod.at("/spec/containers").valueStream(),
-                  pod.at("/spec/initContainers").valueStream())
-              .filter(container ->
-                  container.path("volumeMounts").findValuesAsString("name").stream()
-                      .anyMatch(names::contains))
-              .map(container -> container.path("name").asString(""))
-              .toList();
+      Map<String, Boolean> writes = new LinkedHashMap<>();
+      Stream.concat(
+              pod.at("/spec/containers").valueStream(),
+              pod.at("/spec/initContainers").valueStream())
+          .forEach(container ->
+              container
+                  .path("volumeMounts")
+                  .valueStream()
+                  .filter(mount -> names.contains(mount.path("name").asString("")))
+                  .forEach(mount ->
+                      writes.merge(
+                          container.path("name").asString(""),
+                          !mount.path("readOnly").asBoolean(false),
+                          Boolean::logicalOr)));
+      List<String> mounting = List.copyOf(writes.keySet());
       Stream.concat(
               pod.at("/status/containerStatuses").valueStream(),
               pod.at("/status/initContainerStatuses").valueStream())
@@ -66,22 +68,13 @@ record Containers(List<Container> all, List<String> script) {
           .map(status ->
               new Container(
                   status.path("name").asString(""),
-                  status.path("containerID").asString("").replaceFirst(".*://", "")))
+                  status.path("containerID").asString("").replaceFirst(".*://", ""),
+                  writes.getOrDefault(status.path("name").asString(""), false)))
           .filter(container -> mounting.contains(container.name()))
           .sorted(Comparator.comparingInt(container -> mounting.indexOf(container.name())))
           .forEach(found::add);
     }
     return found;
-  }
-
-  <T> T whilePaused(Supplier<T> work) {
-    String[] ids = all.stream().map(Container::id).toArray(String[]::new);
-    try {
-      Programs.output(STEP, "", step("pause", ids));
-      return work.get();
-    } finally {
-      Programs.output(STEP, "", step("resume", ids));
-    }
   }
 
   /** Runs {@code command} in the container {@code name}, or in the first one if that is empty. */

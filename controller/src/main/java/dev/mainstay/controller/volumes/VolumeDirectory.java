@@ -54,16 +54,6 @@ record VolumeDirectory(Path path) {
     }
   }
 
-  /**
-   * Flushes the file system, because a write to a mapped page changes no timestamp while that page
-   * is dirty. Returns a time before any later change.
-   */
-  Instant settle() {
-    Instant now = Instant.now().minusMillis(20);
-    Programs.output(Duration.ofHours(1), "", "sync", "-f", path.toString());
-    return now;
-  }
-
   /** A file that vanishes during the search is a change too. */
   boolean hasChangedSince(Instant time) {
     Programs.Result found = findChanged(time, "-print", "-quit");

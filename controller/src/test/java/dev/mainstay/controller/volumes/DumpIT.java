@@ -20,7 +20,7 @@ final class DumpIT {
   private Programs.Result save(String command, String link) {
     Containers containers =
         new Containers(
-            List.of(new Containers.Container("db", "id")),
+            List.of(new Containers.Container("db", "id", true)),
             List.of("bash", "-c", "set -o pipefail; \"${@:3}\" | " + link, "script"));
     return Programs.run(
         Duration.ofMinutes(1),

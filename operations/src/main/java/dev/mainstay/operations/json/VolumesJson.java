@@ -47,7 +47,13 @@ public final class VolumesJson {
   public record Backups(List<Backup> backups, List<ProblemJson> problems) {}
 
   /** See {@link BackupInfo}. */
-  public record Backup(String claim, String id, String time, long bytes, String kind) {}
+  public record Backup(
+      String claim, String id, String time, long bytes, String kind, Boolean otherCluster) {
+    /** The checks that the console of 0.3.0 has stored have no {@code otherCluster}. */
+    public Backup {
+      otherCluster = Objects.requireNonNullElse(otherCluster, false);
+    }
+  }
 
   public static Volumes of(VolumeList list) {
     return new Volumes(
@@ -81,11 +87,17 @@ public final class VolumesJson {
 
   public static Backups of(VolumeBackups.Result result) {
     return new Backups(
-        result.backups().stream().map(VolumesJson::of).toList(), ProblemJson.of(result.problems()));
+        result.backups().stream().map(VolumesJson::of).toList(),
+        ProblemJson.of(result.problemsAndNotices()));
   }
 
   private static Backup of(BackupInfo backup) {
     return new Backup(
-        backup.claim(), backup.id(), backup.time().toString(), backup.bytes(), backup.kind());
+        backup.claim(),
+        backup.id(),
+        backup.time().toString(),
+        backup.bytes(),
+        backup.kind(),
+        backup.isForeign());
   }
 }

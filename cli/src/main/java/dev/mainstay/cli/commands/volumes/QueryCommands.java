@@ -43,7 +43,8 @@ final class QueryCommands {
   @Command(
       name = "backup",
       description =
-          "Back up volumes to the bucket now, and delete the backups beyond volumes.backup.keep.")
+          "Back up volumes to the bucket now, read them back, and delete the backups that have"
+              + " expired.")
   static final class Backup extends ClusterCommand {
     @Parameters(
         paramLabel = "NAMESPACE/CLAIM",

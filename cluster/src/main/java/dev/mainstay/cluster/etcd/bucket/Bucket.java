@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.etcd.bucket;
 
 import dev.mainstay.bundle.download.Network;
+import dev.mainstay.controller.volumes.bucket.SignatureV4;
 import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.storage.FileErrors;
@@ -9,7 +10,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -74,7 +74,7 @@ public final class Bucket implements AutoCloseable {
 
   /** Checks that the credentials can list the bucket. */
   public void check() throws InterruptedException {
-    page("list-type=2&max-keys=1&prefix=" + encoded(spec.prefix()), Optional.empty());
+    page("list-type=2&max-keys=1&prefix=" + SignatureV4.encoded(spec.prefix()), Optional.empty());
   }
 
   /** The names of the objects that start with {@code start}. */
@@ -94,7 +94,8 @@ public final class Bucket implements AutoCloseable {
     List<String> names = new ArrayList<>();
     Optional<String> token = Optional.empty();
     do {
-      String page = page(options + "list-type=2&prefix=" + encoded(spec.prefix() + start), token);
+      String page =
+          page(options + "list-type=2&prefix=" + SignatureV4.encoded(spec.prefix() + start), token);
       elements(page, element).stream()
           .filter(key -> key.startsWith(spec.prefix()))
           .forEach(key -> names.add(key.substring(spec.prefix().length())));
@@ -104,7 +105,8 @@ public final class Bucket implements AutoCloseable {
   }
 
   private String page(String query, Optional<String> token) throws InterruptedException {
-    String continuation = token.map(its -> "continuation-token=" + encoded(its) + "&").orElse("");
+    String continuation =
+        token.map(its -> "continuation-token=" + SignatureV4.encoded(its) + "&").orElse("");
     return text(spec.bucketUrl() + "?" + continuation + query)
         .filter(page -> page.contains("<ListBucketResult"))
         .orElseThrow(() -> unavailable("the response is not an S3 listing"));
@@ -157,7 +159,9 @@ public final class Bucket implements AutoCloseable {
   private Optional<InputStream> get(String url) throws InterruptedException {
     URI uri = URI.create(url);
     HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(network.answer());
-    SignatureV4.headers(uri, access, clock.instant()).forEach(request::header);
+    new SignatureV4(access.accessKey(), access.secretKey(), spec.signingRegion())
+        .headers("GET", uri, new byte[0], clock.instant())
+        .forEach(request::header);
     HttpResponse<InputStream> response;
     try {
       response = client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
@@ -211,13 +215,6 @@ public final class Bucket implements AutoCloseable {
         .results()
         .map(element -> element.group(1))
         .toList();
-  }
-
-  private static String encoded(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8)
-        .replace("+", "%20")
-        .replace("*", "%2A")
-        .replace("%7E", "~");
   }
 
   @Override

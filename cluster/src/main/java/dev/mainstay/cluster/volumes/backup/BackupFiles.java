@@ -8,6 +8,7 @@ import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.volumes.AgentSettings;
+import dev.mainstay.controller.volumes.Retention;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 /** The backup service of a node, and its secrets. */
 public final class BackupFiles {
   static final String BUCKET_KEY = "volumes.backup.s3";
-  static final String SECRETS = "/etc/mainstay/volume-backup.env";
+  static final String SECRETS = AgentSettings.SECRETS;
   static final String CA = "/etc/mainstay/volume-backup.pem";
 
   private static final Duration LONGEST_TICK = Duration.ofMinutes(15);
@@ -56,15 +57,16 @@ public final class BackupFiles {
             .toList();
   }
 
-  /** Without a schedule, the timer does nothing, but the script still serves commands. */
+  /** Without a schedule, the timer only cleans up, but the script still serves commands. */
   private static List<HostFile> service(ClusterSpec spec, VolumeBackupSpec backup, NodeSpec node) {
     long tick = backup.every().map(BackupFiles::tick).orElse(Duration.ofDays(1)).toSeconds();
     AgentSettings settings =
         new AgentSettings(
             spec.kubernetesName(node).value(),
             spec.endpoint(),
-            backup.every().map(every -> every.toSeconds() - tick / 2).orElse(0L),
-            backup.keep());
+            backup.every().map(Duration::toSeconds).orElse(0L),
+            tick,
+            new Retention(backup.keep(), backup.keepDaily(), backup.keepWeekly()));
     return HostService.VOLUME_BACKUP.files(
         "volume backups",
         Scripts.onHost("volumes/backup/volume-backup")

@@ -4,25 +4,37 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.volumes.LossPolicy;
+import dev.mainstay.cluster.volumes.Sizes;
 import dev.mainstay.cluster.volumes.Volume;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.controller.volumes.Backup;
 import dev.mainstay.controller.volumes.BackupState;
+import dev.mainstay.controller.volumes.ClaimOptions;
+import dev.mainstay.controller.volumes.Retention;
+import dev.mainstay.controller.volumes.copy.Obstacle;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.VolumeBackupSpec;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Judges the backups of volumes. It queries nothing. */
 public record BackupHealth(VolumeContext context) {
+  /** How long the status mentions a repair. */
+  private static final Duration REPAIR_NOTICE = Duration.ofDays(3);
+
   /** The problems of the backups of {@code volume}, and of a policy that depends on them. */
   public List<Problem> problems(Volume volume) {
-    return ofBackups(volume).or(() -> ofPolicy(volume)).stream().toList();
+    return Stream.concat(
+            ofBackups(volume).or(() -> ofPolicy(volume)).stream(),
+            notices(volume, volume.backups()).stream().filter(_ -> isBackedUp(volume)))
+        .toList();
   }
 
   /** {@code off}, {@code failing}, {@code old}, {@code none} or {@code ok}. */
@@ -38,7 +50,12 @@ public record BackupHealth(VolumeContext context) {
 
   /** Whether it has had no good backup for two intervals. */
   public boolean isOverdue(Volume volume) {
-    Instant good = volume.lastBackup().map(Backup::started).orElseGet(() -> created(volume));
+    Instant good =
+        volume
+            .backups()
+            .lastGood()
+            .or(() -> volume.lastBackup().map(Backup::started))
+            .orElseGet(() -> created(volume));
     return schedule(volume)
         .filter(every ->
             Duration.between(good, context.now()).abs().compareTo(every.multipliedBy(2)) > 0)
@@ -95,6 +112,25 @@ public record BackupHealth(VolumeContext context) {
 
   /** The error of a backup that has failed. */
   Problem failure(Volume volume, BackupState state) {
+    if (state.obstacle().equals(Optional.of(Obstacle.SPACE))) {
+      return Problem.error(
+          VolumeError.VOLUME_BACKUP_FAILED,
+          volume.claim().toString(),
+          "its last backup is live, so a database may be unable to use it: " + state.error(),
+          "Free space on its node, or keep the volumes on XFS, where a copy needs almost none."
+              + " Otherwise, back up a dump with the annotation mainstay.dev/backup-command, or"
+              + " accept live backups with mainstay.dev/backup=files.");
+    }
+    if (state.obstacle().isPresent()) {
+      return Problem.error(
+          VolumeError.VOLUME_BACKUP_FAILED,
+          volume.claim().toString(),
+          "its last backup is live, so a database may be unable to use it: " + state.error(),
+          "Allow a longer pause: set the annotation mainstay.dev/backup=paused, and raise the"
+              + " failureThreshold of its pod's probes. Otherwise, keep the volumes on XFS, back up"
+              + " a dump with mainstay.dev/backup-command, or accept live backups with"
+              + " mainstay.dev/backup=files.");
+    }
     return Problem.error(
         VolumeError.VOLUME_BACKUP_FAILED,
         volume.claim().toString(),
@@ -103,6 +139,50 @@ public record BackupHealth(VolumeContext context) {
             "Fix the cause, then run %s. For the details of a scheduled backup, run %s.",
             mainstay("volumes backup " + volume.claim()),
             mainstay("logs " + context.shortName(volume.node()) + " mainstay")));
+  }
+
+  /** What a person should know, although the backups work. */
+  List<Problem> notices(Volume volume, BackupState state) {
+    BackupState.Findings findings = state.findings().orElse(BackupState.Findings.NONE);
+    List<Problem> notices = new ArrayList<>();
+    String accepted = volume.options().get(ClaimOptions.ACCEPT_SHRINK);
+    findings
+        .large()
+        .filter(_ -> !List.of(findings.lastLarge(), Retention.ALWAYS).contains(accepted))
+        .ifPresent(large ->
+            notices.add(
+                Problem.warning(
+                    VolumeError.VOLUME_BACKUP_SHRUNK,
+                    volume.claim().toString(),
+                    "has shrunk from %s to %s, so its backup %s from %s does not expire"
+                        .formatted(
+                            Sizes.text(large.bytes()),
+                            Sizes.text(state.last().map(Backup::bytes).orElse(0L)),
+                            large.shortId(),
+                            large.started()),
+                    Message.of(
+                        "If data was lost, run %s. Otherwise, give the claim the annotation"
+                            + " mainstay.dev/backup-accept-shrink=%s.",
+                        mainstay(
+                            "volumes restore " + volume.claim() + " --backup " + large.shortId()),
+                        findings.lastLarge()))));
+    Instant repaired = Instant.ofEpochSecond(findings.repaired());
+    if (repaired.plus(REPAIR_NOTICE).isAfter(context.now())) {
+      notices.add(
+          Problem.warning(
+              VolumeError.VOLUME_BACKUP_REPAIRED,
+              volume.claim().toString(),
+              "its backups were damaged in the bucket, and were repaired from the live data at "
+                  + repaired
+                  + (findings.lost() == 0
+                      ? ""
+                      : "; older backups that stay damaged: " + findings.lost()),
+              Message.of(
+                  "Check the storage server, and any lifecycle rule of the bucket. Run %s to see"
+                      + " the backups that can be restored.",
+                  mainstay("volumes backups " + volume.claim()))));
+    }
+    return notices;
   }
 
   /** A new volume gets time for its first backup. */

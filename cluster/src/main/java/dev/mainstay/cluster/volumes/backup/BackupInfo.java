@@ -10,10 +10,25 @@ import java.time.Instant;
  * @param id the first eight digits
  * @param bytes the size of the files or of the dump, before compression
  * @param kind {@code consistent}, {@code live} or {@code dump}
+ * @param isForeign whether another cluster has made it
  */
-public record BackupInfo(String claim, String id, Instant time, long bytes, String kind) {
+public record BackupInfo(
+    String claim, String id, Instant time, long bytes, String kind, boolean isForeign) {
+  public BackupInfo(String claim, String id, Instant time, long bytes, String kind) {
+    this(claim, id, time, bytes, kind, false);
+  }
+
   public static BackupInfo of(ClaimName claim, Backup backup) {
+    return of(claim, backup, false);
+  }
+
+  static BackupInfo of(ClaimName claim, Backup backup, boolean isForeign) {
     return new BackupInfo(
-        claim.toString(), backup.shortId(), backup.started(), backup.bytes(), backup.kind().word());
+        claim.toString(),
+        backup.shortId(),
+        backup.started(),
+        backup.bytes(),
+        backup.kind().word(),
+        isForeign);
   }
 }

@@ -15,8 +15,8 @@ import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.controller.volumes.BackupState;
 import dev.mainstay.controller.volumes.ClaimOptions;
-import dev.mainstay.controller.volumes.ResticErrors;
 import dev.mainstay.controller.volumes.Snapshot;
+import dev.mainstay.controller.volumes.restic.ResticErrors;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.Failure;
@@ -41,8 +41,21 @@ import java.util.stream.Stream;
 public record VolumeBackups(VolumeContext context) {
   private static final int PARALLEL_LISTINGS = 4;
 
-  /** The backups that were made or found, and the claims for which that failed. */
-  public record Result(List<BackupInfo> backups, List<Problem> problems) {}
+  /**
+   * The backups that were made or found.
+   *
+   * @param problems the claims for which that failed
+   * @param notices warnings that do not make a backup fail
+   */
+  public record Result(List<BackupInfo> backups, List<Problem> problems, List<Problem> notices) {
+    public Result(List<BackupInfo> backups, List<Problem> problems) {
+      this(backups, problems, new ArrayList<>());
+    }
+
+    public List<Problem> problemsAndNotices() {
+      return Stream.concat(problems.stream(), notices.stream()).toList();
+    }
+  }
 
   /** Throws {@link Failure.Usage} if the cluster file has no volume backups. */
   public VolumeBackups {
@@ -55,7 +68,8 @@ public record VolumeBackups(VolumeContext context) {
   }
 
   /**
-   * Backs up {@code claims}, or all volumes if there are none. Each node works on one at a time.
+   * Backs up {@code claims}, or all volumes if there are none. A node also backs up the other
+   * claims of their pods.
    */
   public Result create(List<ClaimName> claims) throws InterruptedException {
     ClusterVolumes volumes = context.volumes();
@@ -67,6 +81,7 @@ public record VolumeBackups(VolumeContext context) {
     Map<String, BackupState> states = new HashMap<>();
     FanOut.map(byNode.values(), this::runAgent).forEach(states::putAll);
     Result result = new Result(new ArrayList<>(), new ArrayList<>());
+    BackupHealth health = new BackupHealth(context);
     for (Volume volume : wanted) {
       BackupState state =
           states.getOrDefault(
@@ -77,12 +92,14 @@ public record VolumeBackups(VolumeContext context) {
                   "the claim was deleted or moved, or has the annotation "
                       + ClaimOptions.BACKUP
                       + ": off"));
-      if (state.error().isEmpty()) {
+      if (state.error().isEmpty() || state.obstacle().isPresent()) {
         state
             .last()
             .ifPresent(backup -> result.backups().add(BackupInfo.of(volume.claim(), backup)));
-      } else {
-        result.problems().add(new BackupHealth(context).failure(volume, state));
+        result.notices().addAll(health.notices(volume, state));
+      }
+      if (!state.error().isEmpty()) {
+        result.problems().add(health.failure(volume, state));
       }
     }
     // Such a claim may have no volume at the moment.
@@ -122,9 +139,10 @@ public record VolumeBackups(VolumeContext context) {
             PARALLEL_LISTINGS,
             claim -> {
               try {
-                return of(claim).reversed().stream()
-                    .flatMap(snapshot -> snapshot.backup().stream())
-                    .map(backup -> BackupInfo.of(claim, backup))
+                BackupHistory history = history(claim);
+                return history.backups().reversed().stream()
+                    .map(one ->
+                        BackupInfo.of(claim, one.backup().orElseThrow(), history.isForeign(one)))
                     .toList();
               } catch (Failure.Failed unreadable) {
                 result.problems().add(unreadable.asProblem());

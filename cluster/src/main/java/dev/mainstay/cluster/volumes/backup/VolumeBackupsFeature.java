@@ -6,9 +6,12 @@ import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
+import dev.mainstay.cluster.pipeline.Observation;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.volumes.VolumeError;
+import dev.mainstay.controller.volumes.AgentSettings;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
@@ -25,7 +28,7 @@ import java.util.Optional;
 public final class VolumeBackupsFeature implements Feature {
   @Override
   public List<String> paths() {
-    return List.of(BackupFiles.SECRETS, BackupFiles.CA);
+    return List.of(BackupFiles.SECRETS, BackupFiles.CA, AgentSettings.IDENTITY);
   }
 
   @Override
@@ -57,7 +60,19 @@ public final class VolumeBackupsFeature implements Feature {
         : List.of();
   }
 
-  /** Only a warning: the nodes may reach a bucket that this machine does not. */
+  @Override
+  public void observe(Observation observation) {
+    PlanInput input = observation.input();
+    if (VolumeBackupKeys.of(input.spec()).isPresent()) {
+      ClusterIdentity.find(input.spec(), input.facts(), new Queries(observation.hosts()))
+          .ifPresent(file -> observation.addFiles((_, _) -> List.of(file)));
+    }
+  }
+
+  /**
+   * Refuses a wrong password. A bucket that this machine cannot read is only a warning, because the
+   * nodes may reach it.
+   */
   @Override
   public List<Problem> review(Hosts hosts, PlanInput input, Plan<Action> plan)
       throws InterruptedException {
@@ -68,12 +83,24 @@ public final class VolumeBackupsFeature implements Feature {
             .noneMatch(file -> file.path().equals(BackupFiles.SECRETS))) {
       return List.of();
     }
+    CheckPassword password =
+        new CheckPassword(
+            backup.get().bucket().url().toString(),
+            backup.get().password().reveal("volumes.backup.password", System.getenv()));
     try (Bucket bucket =
         new Bucket(
             new BucketAccess(backup.get().bucket(), BackupFiles.BUCKET_KEY), Clock.systemUTC())) {
-      bucket.check();
+      password.against(bucket);
       return List.of();
     } catch (Failure.Failed unusable) {
+      password.against(
+          new Queries(hosts),
+          input.spec().masters().stream()
+              .filter(master ->
+                  input
+                      .facts()
+                      .hostMatches(master, host -> host.installed().hasFile(BackupFiles.SECRETS)))
+              .toList());
       return List.of(unusable.asProblem().asWarning());
     }
   }

@@ -1,3 +1,3 @@
-# Backs up the claims $@, and prints the states of all volumes on this node.
+# Backs up the claims $@, and prints their states.
 # Needs: volumes/backup/agent
 backup_agent now "$@"

@@ -6,8 +6,7 @@ wait_for_earlier_copy
 delete_tree "$3.partial"
 mkdir -p "${3%/*}"
 mkdir -m 700 "$3.partial"
-# The lock of a dead node would block a restore for 30 minutes.
-backup_agent restic "$1" restore --no-lock --quiet --sparse --verify --target "$3.partial" "$2${4:+:$4}"
+backup_agent restic "$1" restore --quiet --sparse --verify --target "$3.partial" "$2${4:+:$4}"
 if [ -z "$4" ]; then
   mkdir -m 777 "$3.partial/volume"
   mv "$3.partial/dump" "$3.partial/volume"

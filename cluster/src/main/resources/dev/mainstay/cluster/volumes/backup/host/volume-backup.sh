@@ -1,24 +1,39 @@
 # Backs up the volumes of this node that are due. mainstay-volume-backup.timer runs it. It also does the steps of the agent that need
 # secrets or the container runtime.
+# Needs: metrics node volumes/backup/pause
 settings='@SETTINGS@' scheduled='@SCHEDULED@'
+state=/var/lib/mainstay/restic
 
-# The arguments are claims to back up now.
-run_agent() {
-  mkdir -p /run/mainstay
-  unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
-  exec flock -o /run/mainstay/volume-backup.lock nice /usr/local/lib/mainstay/java/bin/java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
-    -Xmx256m -XX:-UsePerfData -cp '/usr/local/lib/mainstay/controller/lib/*' dev.mainstay.controller.volumes.BackupAgent "$settings" "$@"
-}
-
-# Runs restic for the claim $1.
-run_restic() {
-  local limit=()
-  # restic retries a request for 15 minutes. Every use of a repository starts with one of these.
-  case $2 in unlock | snapshots) limit=(timeout 45) ;; esac
+read_secrets() {
   # shellcheck disable=SC1091  # it exists only on nodes
   . /etc/mainstay/volume-backup.env
-  exec "${limit[@]}" /usr/local/lib/mainstay/restic/bin/restic --repo "s3:${BUCKET_URL:?}/$1" -o s3.bucket-lookup=path --retry-lock 1m \
-    --cache-dir /var/lib/mainstay/restic --cleanup-cache "${@:2}"
+}
+
+# Runs the class $1 of the agent.
+run_java() {
+  read_secrets
+  unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+  mkdir -p $state
+  PASSWORD_BASE64=$(printf %s "${RESTIC_PASSWORD:?}" | base64 -w 0) exec nice /usr/local/lib/mainstay/java/bin/java -XX:+UseSerialGC \
+    -XX:TieredStopAtLevel=1 -Xmx256m -XX:-UsePerfData -cp '/usr/local/lib/mainstay/controller/lib/*' "dev.mainstay.controller.volumes.$1" "${@:2}"
+}
+
+# Without a schedule, the agent only has to delete the local copies that a killed one has left.
+run_timer() {
+  [ -e /etc/kubernetes/kubelet.conf ] || return 0
+  if [ "$scheduled" = true ] || [ -n "$(ls $state/copies 2> /dev/null)" ]; then run_java BackupAgent "$settings"; fi
+}
+
+# Runs restic for the claim $1. It would repeat a failing request for 15 minutes.
+run_restic() {
+  local limit=()
+  case $2 in
+    restore) run_java restic.Repositories $state "$@" ;;
+    snapshots) limit=(timeout 45) ;;
+  esac
+  read_secrets
+  exec "${limit[@]}" /usr/local/lib/mainstay/restic/bin/restic --repo "s3:${BUCKET_URL:?}/$1" -o s3.bucket-lookup=path -o s3.retries=1 \
+    --retry-lock 1m --cache-dir $state "${@:2}"
 }
 
 # Prints the file or the data that the kubelet's kubeconfig has for the key $1.
@@ -34,31 +49,13 @@ print_credentials() {
   cat /etc/kubernetes/pki/ca.crt
 }
 
-# A timer resumes each container even if the agent is killed, or this script is deleted.
-pause_containers() {
-  local id
-  for id; do
-    systemctl stop "mainstay-resume-$id.timer" 2> /dev/null || true
-    systemd-run --quiet --collect --unit "mainstay-resume-$id" --on-active 90s --timer-property AccuracySec=1s \
-      "$(command -v ctr)" -n k8s.io tasks resume "$id"
-  done
-  for id; do ctr -n k8s.io tasks pause "$id"; done
-}
-
-resume_containers() {
-  local id
-  for id; do
-    if ctr -n k8s.io tasks resume "$id"; then systemctl stop "mainstay-resume-$id.timer" || true; fi
-  done
-}
-
 case ${1:-} in
-  '') [ "$scheduled" != true ] || [ ! -e /etc/kubernetes/kubelet.conf ] || run_agent ;;
-  now) run_agent "${@:2}" ;;
+  '') run_timer ;;
+  now) run_java BackupAgent "$settings" "${@:2}" ;;
   restic) run_restic "${@:2}" ;;
   credentials) print_credentials ;;
   exec) exec crictl exec "${@:2}" ;;
-  pause) pause_containers "${@:2}" ;;
-  resume) resume_containers "${@:2}" ;;
+  pause) hold_pause "${@:2}" ;;
+  metrics) publish_metrics mainstay-volume-backup "$(sed "s/{/{cluster=\"$(identity cluster)\",node=\"$(identity node)\",/")" ;;
   *) die "unknown step: $1" 2 ;;
 esac

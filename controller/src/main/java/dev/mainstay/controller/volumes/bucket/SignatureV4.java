@@ -1,7 +1,7 @@
-package dev.mainstay.cluster.etcd.bucket;
+package dev.mainstay.controller.volumes.bucket;
 
-import dev.mainstay.cluster.remote.HostFile;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -13,55 +13,70 @@ import java.util.Objects;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Signs S3 GET requests with AWS Signature Version 4. */
-final class SignatureV4 {
+/** Signs S3 requests with AWS Signature Version 4. */
+public final class SignatureV4 {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
   private static final String ALGORITHM = "AWS4-HMAC-SHA256";
   private static final String SIGNED_HEADERS = "host;x-amz-content-sha256;x-amz-date";
-  private static final String EMPTY_BODY = HostFile.sha256("");
 
-  private SignatureV4() {}
+  private final String accessKey;
+  private final String secretKey;
+  private final String region;
+
+  public SignatureV4(String accessKey, String secretKey, String region) {
+    this.accessKey = accessKey;
+    this.secretKey = secretKey;
+    this.region = region;
+  }
 
   /**
-   * The headers that authenticate a GET request.
+   * The headers that authenticate a request.
    *
    * @param url its query must be percent-encoded and sorted by name
    */
-  static Map<String, String> headers(URI url, BucketAccess access, Instant now) {
+  public Map<String, String> headers(String method, URI url, byte[] body, Instant now) {
+    String digest = Sha256.of(body);
     String time = TIME.format(now);
-    String scope = time.substring(0, 8) + "/" + access.spec().signingRegion() + "/s3/aws4_request";
+    String scope = time.substring(0, 8) + "/" + region + "/s3/aws4_request";
     String request =
         String.join(
             "\n",
-            "GET",
+            method,
             url.getRawPath(),
             Objects.requireNonNullElse(url.getRawQuery(), ""),
             "host:" + host(url),
-            "x-amz-content-sha256:" + EMPTY_BODY,
+            "x-amz-content-sha256:" + digest,
             "x-amz-date:" + time,
             "",
             SIGNED_HEADERS,
-            EMPTY_BODY);
-    byte[] key = ("AWS4" + access.secretKey()).getBytes(StandardCharsets.UTF_8);
+            digest);
+    byte[] key = ("AWS4" + secretKey).getBytes(StandardCharsets.UTF_8);
     for (String part : scope.split("/", -1)) {
       key = hmac(key, part);
     }
     byte[] signature =
-        hmac(key, String.join("\n", ALGORITHM, time, scope, HostFile.sha256(request)));
+        hmac(
+            key,
+            String.join(
+                "\n", ALGORITHM, time, scope, Sha256.of(request.getBytes(StandardCharsets.UTF_8))));
     return Map.of(
         "x-amz-content-sha256",
-        EMPTY_BODY,
+        digest,
         "x-amz-date",
         time,
         "Authorization",
         "%s Credential=%s/%s, SignedHeaders=%s, Signature=%s"
             .formatted(
-                ALGORITHM,
-                access.accessKey(),
-                scope,
-                SIGNED_HEADERS,
-                HexFormat.of().formatHex(signature)));
+                ALGORITHM, accessKey, scope, SIGNED_HEADERS, HexFormat.of().formatHex(signature)));
+  }
+
+  /** Encodes a value in a query. */
+  public static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8)
+        .replace("+", "%20")
+        .replace("*", "%2A")
+        .replace("%7E", "~");
   }
 
   /** The Host header as the JDK's client sends it, which omits a default port. */
