@@ -200,3 +200,4 @@ nav:
           - docs/decisions/0036-java-runtime.md
           - docs/decisions/0037-volumes.md
           - docs/decisions/0038-public-ingress.md
+          - docs/decisions/0039-disks-are-the-evidence.md

@@ -27,11 +27,13 @@ public final class VolumeCleanupFeature implements Feature {
 
   @Override
   public NodeFiles files(ClusterSpec spec) {
-    Optional<String> parent =
+    Optional<ChartValues> values =
         spec.addons().stream()
             .filter(addon -> addon.builtIn().equals(Optional.of(BuiltInAddon.LOCAL_STORAGE)))
             .findFirst()
-            .map(addon -> parent(addon.values()));
+            .map(addon -> addon.values());
+    Optional<String> parent =
+        values.isEmpty() ? Optional.empty() : Optional.of(parent(values.get()));
     return (node, host) ->
         parent
             .map(path ->
