@@ -1,17 +1,20 @@
 package dev.mainstay.cluster.volumes.backup;
 
+import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.controller.volumes.AgentSettings;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -21,10 +24,8 @@ import java.util.stream.Stream;
 final class ClusterIdentity {
   private ClusterIdentity() {}
 
-  /**
-   * The file that all nodes need; empty if they have it. Throws if a master's file cannot be read.
-   */
-  static Optional<HostFile> find(ClusterSpec spec, ClusterFacts facts, Queries queries) {
+  /** The file that all nodes need. Throws if that of the masters cannot be read. */
+  static HostFile find(ClusterSpec spec, ClusterFacts facts, Queries queries) {
     // A master that leaves in this run may be the only one.
     List<NodeSpec> holders =
         Stream.concat(
@@ -33,17 +34,6 @@ final class ClusterIdentity {
             .filter(master ->
                 facts.hostMatches(master, host -> host.installed().hasFile(AgentSettings.IDENTITY)))
             .toList();
-    Set<String> digests =
-        facts
-            .hostsOf(spec.nodes())
-            .map(host -> host.installed().files().getOrDefault(AgentSettings.IDENTITY, ""))
-            .collect(Collectors.toSet());
-    if (!holders.isEmpty()
-        && digests.size() == 1
-        && !digests.contains("")
-        && !digests.contains(HostFile.sha256(""))) {
-      return Optional.empty();
-    }
     String known =
         holders.isEmpty()
             ? ""
@@ -56,6 +46,31 @@ final class ClusterIdentity {
                     Duration.ofSeconds(30))
                 .strip();
     String identity = known.matches("[0-9a-f-]{36}") ? known : UUID.randomUUID().toString();
-    return Optional.of(new HostFile(AgentSettings.IDENTITY, "644", identity + "\n"));
+    return new HostFile(AgentSettings.IDENTITY, "644", identity + "\n");
+  }
+
+  /**
+   * The nodes with the backup service whose file is missing, or is not that of the masters. Pure.
+   */
+  static List<Problem> drift(ClusterState cluster) {
+    ClusterFacts facts = cluster.facts();
+    Optional<String> wanted =
+        facts.hostsOf(cluster.spec().masters()).flatMap(host -> digest(host).stream()).findFirst();
+    return facts
+        .hostsOf(cluster.spec().nodes())
+        .filter(host -> host.installed().hasFile(AgentSettings.SCRIPT))
+        .filter(
+            host -> digest(host).isEmpty() || (wanted.isPresent() && !digest(host).equals(wanted)))
+        .map(host ->
+            Problem.warning(
+                StatusError.CONFIGURATION_DRIFT,
+                host.node().value(),
+                AgentSettings.IDENTITY + (digest(host).isEmpty() ? " is missing" : " differs"),
+                ClusterHealth.REPAIR))
+        .toList();
+  }
+
+  private static Optional<String> digest(HostFacts host) {
+    return Optional.ofNullable(host.installed().files().get(AgentSettings.IDENTITY));
   }
 }

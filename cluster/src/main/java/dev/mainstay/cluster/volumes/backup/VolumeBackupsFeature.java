@@ -9,6 +9,7 @@ import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.pipeline.Observation;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.controller.volumes.AgentSettings;
@@ -64,9 +65,17 @@ public final class VolumeBackupsFeature implements Feature {
   public void observe(Observation observation) {
     PlanInput input = observation.input();
     if (VolumeBackupKeys.of(input.spec()).isPresent()) {
-      ClusterIdentity.find(input.spec(), input.facts(), new Queries(observation.hosts()))
-          .ifPresent(file -> observation.addFiles((_, _) -> List.of(file)));
+      HostFile file =
+          ClusterIdentity.find(input.spec(), input.facts(), new Queries(observation.hosts()));
+      observation.addFiles((_, _) -> List.of(file));
     }
+  }
+
+  @Override
+  public List<Problem> assess(ClusterState cluster) {
+    return VolumeBackupKeys.of(cluster.spec()).isPresent()
+        ? ClusterIdentity.drift(cluster)
+        : List.of();
   }
 
   /**

@@ -12,8 +12,10 @@ import dev.mainstay.cluster.volumes.VolumeObjects;
 import dev.mainstay.controller.volumes.Backup;
 import dev.mainstay.controller.volumes.BackupState;
 import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.controller.volumes.copy.Obstacle;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Problem;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -43,32 +45,33 @@ final class VolumeHealthTest {
 
   /** A volume whose backup, if it has one, was made at its creation. */
   private static List<String> codes(String annotations, String kind, String error, int minutes) {
-    ObjectNode node = VolumeObjects.node("w1", "", "");
     Optional<Backup> last =
         Optional.of(kind)
             .filter(word -> !word.isEmpty())
             .map(word ->
                 new Backup("0".repeat(64), CREATED.getEpochSecond(), 1, Backup.Kind.valueOf(word)));
+    return problems(annotations, new BackupState("/data/a", last, error), minutes).stream()
+        .map(problem -> problem.code().id())
+        .toList();
+  }
+
+  private static List<Problem> problems(String annotations, BackupState state, int minutes) {
+    ObjectNode node = VolumeObjects.node("w1", "", "");
     node.withObject("/metadata/annotations")
-        .put(
-            BackupState.ANNOTATION,
-            BackupState.text(Map.of("shop/data", new BackupState("/data/a", last, error))));
+        .put(BackupState.ANNOTATION, BackupState.text(Map.of("shop/data", state)));
     VolumeContext context =
         VolumeContext.of(
             SPEC,
             new RemoteScripts(new FakeHosts()),
             Clock.fixed(CREATED.plusSeconds(60L * minutes), ZoneOffset.UTC));
     return new VolumeHealth(context)
-            .problems(
-                ClusterVolumes.of(
-                    List.of(volume("w1", "/data/a")),
-                    List.of(claim(annotations)),
-                    List.of(),
-                    List.of(node),
-                    List.of()))
-            .stream()
-            .map(problem -> problem.code().id())
-            .toList();
+        .problems(
+            ClusterVolumes.of(
+                List.of(volume("w1", "/data/a")),
+                List.of(claim(annotations)),
+                List.of(),
+                List.of(node),
+                List.of()));
   }
 
   @Test
@@ -79,6 +82,49 @@ final class VolumeHealthTest {
     assertThat(codes("", "", "", 60)).containsExactly("volume-backup-old");
     assertThat(codes("", "LIVE", "the bucket is full", 1)).containsExactly("volume-backup-failed");
     assertThat(codes("mainstay.dev/backup: 'off'", "", "", 600)).isEmpty();
+  }
+
+  private static Optional<Backup> backup(String digit, int minutes, long bytes, Backup.Kind kind) {
+    return Optional.of(
+        new Backup(digit.repeat(64), CREATED.getEpochSecond() + 60L * minutes, bytes, kind));
+  }
+
+  @Test
+  void liveBackupsInPlaceOfConsistentOnesBecomeAnErrorAfterTwoIntervals() {
+    BackupState state =
+        new BackupState(
+            "/data/a",
+            backup("0", 110, 1, Backup.Kind.LIVE),
+            "no room",
+            Optional.of(Obstacle.SPACE),
+            Optional.of(
+                new BackupState.Findings(CREATED.getEpochSecond(), Optional.empty(), "", 0, 0)));
+
+    assertThat(problems("", state, 120)).singleElement().matches(problem -> !problem.isError());
+    assertThat(problems("", state, 121))
+        .singleElement()
+        .matches(Problem::isError)
+        .asString()
+        .contains("Free space");
+  }
+
+  @Test
+  void warnsOfACollapseUntilItIsAccepted() {
+    BackupState state =
+        new BackupState(
+            "/data/a",
+            backup("0", 60, 1, Backup.Kind.CONSISTENT),
+            "",
+            Optional.empty(),
+            Optional.of(
+                new BackupState.Findings(
+                    0, backup("a", 0, 1000, Backup.Kind.CONSISTENT), "aaaaaaaa", 0, 0)));
+    String accept = "mainstay.dev/backup-accept-shrink: ";
+
+    assertThat(problems(accept + "bbbbbbbb", state, 61))
+        .map(problem -> problem.code().id())
+        .containsExactly("volume-backup-shrunk");
+    assertThat(problems(accept + "aaaaaaaa", state, 61)).isEmpty();
   }
 
   @Test
