@@ -12,6 +12,7 @@ shells tcsh=tcsh fish=fish zsh=zsh dash=dash
 openssl openssl=openssl
 apt apt-get=apt /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring
 qemu qemu-aarch64-static=qemu-user-static
+xfs mkfs.xfs=xfsprogs
 node-programs pgrep=procps ip=iproute2
 root pgrep=procps ip=iproute2 socat=socat nft=nftables iptables=iptables openssl=openssl curl=curl wget=wget python3=python3'
 
@@ -100,6 +101,7 @@ provide_test_tools() {
   unshare -mnpf --mount-proc ip link set lo up 2> /dev/null || LEFT_OUT[root]="they need root with the permission to create namespaces"
   is_left_out root || find_promtool || LEFT_OUT[promtool]="promtool is missing"
   find_postgres || LEFT_OUT[postgres]="PostgreSQL's server programs are missing"
+  ! is_left_out root && [ -e /dev/loop-control ] && { grep -qw xfs /proc/filesystems || modprobe xfs; } || LEFT_OUT[xfs]="XFS cannot be mounted"
   find_s3_server || LEFT_OUT[rclone]="rclone 1.65 or later is missing"
   find_go_program restic 0.18.1 github.com/restic/restic/cmd/restic && ! is_left_out rclone || LEFT_OUT[restic]="restic or rclone is missing"
 }
@@ -147,7 +149,7 @@ provide_e2e_tools() {
   ! runs 'Package|ServerLife|CloudProviders|Guided' || find_postgres || return 1
   ! runs OtherImplementations || { find_tool bsdtar libarchive-tools "to read a seed image" && find_python_tools provider-tools e2e/provider-tools.txt; } || return 1
   ! runs NodeController || [ -x "$TOOLS/ipmi/usr/bin/ipmi_sim" ] || unpack_packages ipmi openipmi libopenipmi0 libpopt0 || return 1
-  ! runs 'Bucket|DataLoss|LostMasters|VolumeBackups|VolumeDisks' || find_s3_server || return 1
+  ! runs 'Bucket|DatabaseBackups|DataLoss|LostMasters|VolumeBackups|VolumeDisks' || find_s3_server || return 1
   # The second OCI runtime is Debian's runc, because Debian 12's crun is too old for containerd 2.
   ! runs 'Pools|Conformance' || [ -x "$TOOLS/test-programs/usr/sbin/runc" ] || unpack_packages test-programs docker-registry runc
 }

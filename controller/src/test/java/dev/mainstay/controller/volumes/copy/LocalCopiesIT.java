@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The copy equals its volume, whatever has changed between the passes. */
 @Tag("root")
-final class LocalCopiesIT {
+class LocalCopiesIT {
   private static final String FILES =
       """
       mkdir -p a/deep b gone unreadable; echo a > a/deep/same; mkdir b/deep; echo b > b/deep/same; touch -r a/deep/same b/deep/same
@@ -32,9 +32,9 @@ final class LocalCopiesIT {
           + " delete=atime,delete=ctime,exthdr.name=%d/x/%f -c . | sha256sum; stat -c '%s %y'"
           + " holes; [ $(du -k holes | cut -f1) -lt 1000 ]";
 
-  @TempDir private Path directory;
+  @TempDir Path directory;
 
-  private static String sh(Path where, String script) {
+  static String sh(Path where, String script) {
     return Programs.output(
         Duration.ofMinutes(1),
         "",
