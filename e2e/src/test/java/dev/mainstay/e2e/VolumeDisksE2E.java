@@ -123,7 +123,7 @@ final class VolumeDisksE2E {
     deleteClaim(APP);
     awaitNoVolume(APP);
     assertThat(CLUSTER.succeeds("volumes", "list").out())
-        .containsPattern(APP.claim() + ".* " + node + " .*deleted");
+        .containsPattern(APP.claim() + ":\n.* " + node + " .*deleted with its claim");
     assertThat(Cluster.problems(CLUSTER.isHealthy())).isEmpty();
 
     CLUSTER.succeeds("volumes", "restore", APP.claim(), "--yes");
@@ -172,8 +172,9 @@ final class VolumeDisksE2E {
                 node, "mkdir -p %1$s; mount -t tmpfs -o size=300m tmpfs %1$s".formatted(mount)));
     CLUSTER.set("addons", "{local-storage: {values: {path: " + mount + "}}}");
     CLUSTER.succeeds("apply", "--yes");
-    CLUSTER.kubectl("-n local-path-storage rollout status deployment/local-path-provisioner");
+
     FilesApp app = new FilesApp(CLUSTER, "large").create();
+    assertThat(app.directory()).startsWith(mount);
     String node = app.node();
 
     app.run("fallocate -l 275M first");

@@ -4,6 +4,7 @@ import dev.mainstay.cluster.volumes.Sizes;
 import dev.mainstay.cluster.volumes.backup.VolumeBackups;
 import dev.mainstay.cluster.volumes.status.VolumeList;
 import dev.mainstay.model.Message;
+import java.util.stream.Collectors;
 
 /** Volumes and their backups as tables. */
 public final class VolumesText {
@@ -11,7 +12,7 @@ public final class VolumesText {
 
   public static Message table(VolumeList list) {
     Table table = new Table("CLAIM", "NODE", "SIZE", "POLICY", "LAST BACKUP");
-    Table copies = new Table("UNUSED COPY OF", "ID", "NODE", "SIZE", "ORIGIN");
+    StringBuilder copies = new StringBuilder();
     for (VolumeList.Entry volume : list.volumes()) {
       table.row(
           volume.claim(),
@@ -22,24 +23,29 @@ public final class VolumesText {
               .lastBackup()
               .map(backup -> backup.time().toString())
               .orElse(volume.backups().equals("off") ? "off" : "none"));
-      volume
-          .copies()
-          .forEach(copy ->
-              copies.row(
-                  volume.claim(),
-                  copy.id(),
-                  copy.node(),
-                  copy.bytes().map(Sizes::text).orElse("-"),
-                  copy.origin() + " at " + copy.time()));
+      copies.append(copies(volume));
     }
     return ProblemText.below(
         list.volumes().isEmpty()
             ? "The add-on local-storage has no volumes."
-            : table.toString().stripTrailing()
-                + (list.volumes().stream().allMatch(volume -> volume.copies().isEmpty())
-                    ? ""
-                    : "\n\n" + copies.toString().stripTrailing()),
+            : table.toString().stripTrailing() + copies,
         list.problems());
+  }
+
+  /** A table would leave out the origin, which tells the copies apart. */
+  private static String copies(VolumeList.Entry volume) {
+    return volume.copies().isEmpty()
+        ? ""
+        : volume.copies().stream()
+            .map(copy ->
+                "\n  %s  %s  %s  %s at %s"
+                    .formatted(
+                        copy.id(),
+                        copy.node(),
+                        copy.bytes().map(Sizes::text).orElse("-"),
+                        copy.origin(),
+                        copy.time()))
+            .collect(Collectors.joining("", "\n\nUnused copies of " + volume.claim() + ":", ""));
   }
 
   public static Message table(VolumeBackups.Result result) {

@@ -81,8 +81,8 @@ spec:
   template:
     metadata:
       labels: {app.kubernetes.io/name: {{ $name }}}
-      # It reads the helper pod only when it starts.
-      annotations: {mainstay.dev/helper-image: {{ quote .Values.images.busybox }}}
+      # It reads the helper pod only when it starts, and would notice a new path only after a minute.
+      annotations: {mainstay.dev/helper-image: {{ quote .Values.images.busybox }}, mainstay.dev/path: {{ quote .Values.path }}}
     spec:
       serviceAccountName: {{ $name }}
       {{- include "placement" (dict "root" . "name" $name) | nindent 6 }}
