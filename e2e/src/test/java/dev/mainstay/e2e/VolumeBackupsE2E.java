@@ -135,6 +135,7 @@ final class VolumeBackupsE2E {
   @Test
   @Order(3)
   void aRestoreKeepsWhatItReplacesAndAStaleLockBlocksNothing() {
+    APP.annotate("mainstay.dev/backup=files");
     assertThat(backUp(APP.claim()).path("kind").asString()).isEqualTo("live");
     String source = APP.node();
     String restic = "bash /etc/mainstay/volume-backup.sh restic " + APP.claim();
@@ -142,7 +143,7 @@ final class VolumeBackupsE2E {
         source,
         "%s backup --stdin-from-command sleep 20 > /dev/null 2>&1 & until [ -n \"$(%1$s list locks --no-lock -q)\" ]; do :; done; kill -9 $!"
             .formatted(restic));
-    APP.annotate("mainstay.dev/backup=paused");
+    APP.annotate("mainstay.dev/backup-");
     backUp(APP.claim());
     JsonNode last = backUp(APP.claim());
     assertThat(last.path("kind").asString()).isEqualTo("consistent");
@@ -199,7 +200,7 @@ final class VolumeBackupsE2E {
         .atMost(Duration.ofMinutes(1))
         .until(() -> !CLUSTER.kubectl("get pv").contains("default/import"));
     assertThat(CLUSTER.on(node, "ls " + FilesApp.PARENT)).doesNotContain("_import");
-    CLUSTER.kubectl(annotate + "- mainstay.dev/backup=paused");
+    CLUSTER.kubectl(annotate + "-");
   }
 
   @Test
