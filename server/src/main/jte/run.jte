@@ -102,7 +102,8 @@
             @template.parts.form(frame = frame, action = run.path() + "/approve", button = "Approve and run", look = review.get().danger().isPresent() ? "danger" : "primary", body = @`
               <input type="hidden" name="digest" value="${review.get().digest()}">
               @if(review.get().losses().isPresent())
-                <fieldset>@for(String name : review.get().losses().get())<label class="check"><input type="checkbox" name="acceptLoss" value="${name}" required>Accept the loss of ${name}</label>@endfor</fieldset>
+                @for(String name : review.get().losses().get())<input type="hidden" name="acceptLoss" value="${name}">@endfor
+                <label class="check wide"><input type="checkbox" required><span class="text">Accept the loss of ${String.join(", ", review.get().losses().get())}</span></label>
               @endif
               @if(review.get().danger().isPresent())<label>Enter the name of the cluster<input name="confirm" required autocomplete="off" autocapitalize="off"></label>@endif
             `)

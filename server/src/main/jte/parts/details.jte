@@ -86,7 +86,7 @@
     @endif
   </section>
   <section class="card">
-    <div class="heading"><h2>Backups</h2><a class="small" href="${frame.base()}/backups">All backups</a></div>
+    <div class="heading"><h2>etcd backups</h2><a class="small" href="${frame.base()}/backups">All backups</a></div>
     @if(inspection.map(Inspection::backups).orElse(List.of()).isEmpty())
       <p class="muted">No backups are known.</p>
     @else

@@ -21,7 +21,7 @@
     @for(VolumesJson.Backup backup : backups)
       !{Optional<Instant> time = Optional.of(Instant.parse(backup.time()));}
       <tr>
-        <td><code>${backup.id()}</code></td><td>@template.parts.time(at = time, style = "exact")</td><td>@template.parts.time(at = time)</td><td>${Show.bytes(backup.bytes())}</td><td>${backup.kind()}</td>
+        <td><code>${backup.id()}</code></td><td>@template.parts.time(at = time, style = "exact")</td><td>@template.parts.time(at = time)</td><td>${Show.bytes(backup.bytes())}</td><td>${backup.kind()}@if(backup.otherCluster()) <span class="badge warn">From another cluster</span>@endif</td>
         @if(hasButtons)
           <td>
             @template.parts.start(frame = frame, kind = RunKind.VOLUME_RESTORE, button = backup.kind().equals("dump") ? "Restore as a new claim" : "Restore", layout = "inline", body = @`

@@ -433,7 +433,7 @@ final class RunWork {
     made.backups()
         .forEach(
             backup -> recorder.note("Backed up %s as %s.".formatted(backup.claim(), backup.id())));
-    made.problems().forEach(problem -> recorder.note(problem.toString()));
+    made.problemsAndNotices().forEach(problem -> recorder.note(problem.toString()));
     int count = made.backups().size();
     return made.problems().isEmpty()
         ? new Outcome(

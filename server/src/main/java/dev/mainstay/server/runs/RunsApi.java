@@ -367,8 +367,8 @@ public final class RunsApi {
       throw new Rejected(
           RequestError.CONFIRMATION_REQUIRED,
           "the approval does not accept the loss of " + String.join(", ", missing),
-          "Save that data first if you need it. To lose it, select each name on the page of the"
-              + " run, or send the names in acceptLoss.");
+          "Save that data first if you need it. To lose it, approve the plan on the page of the"
+              + " run, or send each name in acceptLoss.");
     }
   }
 

@@ -82,17 +82,22 @@ public final class VolumesApi {
    * failure.
    */
   public VolumeCheck measure(Call call, ClaimName claim) throws InterruptedException {
-    return query(
-        call,
-        VolumeCheck.class,
-        cluster -> {
-          try {
-            return measure(cluster, claim::equals);
-          } catch (Failure failure) {
-            VolumeCheck last = stored(call);
-            return last.failed(last.hasBackups(), failure.text());
-          }
-        });
+    VolumeCheck last = stored(call);
+    try {
+      return query(
+          call,
+          VolumeCheck.class,
+          cluster -> {
+            try {
+              return measure(cluster, claim::equals);
+            } catch (Failure failure) {
+              return last.failed(last.hasBackups(), failure.text());
+            }
+          });
+    } catch (Rejected busy) {
+      // An error would take the place of the copies and their buttons.
+      return last;
+    }
   }
 
   private static VolumeCheck measure(ManagedCluster cluster, Predicate<ClaimName> claims)
@@ -117,7 +122,10 @@ public final class VolumesApi {
   }
 
   private <T> T query(Call call, Class<T> type, Query<T> query) throws InterruptedException {
-    Semaphore turn = permits.computeIfAbsent(call.cluster(), _ -> new Semaphore(PARALLEL, true));
+    // A bucket that hangs must not hold up the sizes.
+    Semaphore turn =
+        permits.computeIfAbsent(
+            call.cluster() + " " + type.getName(), _ -> new Semaphore(PARALLEL, true));
     if (!turn.tryAcquire(30, TimeUnit.SECONDS)) {
       throw Rejected.conflict(
           "too many requests are waiting for the volumes of this cluster",
