@@ -143,13 +143,13 @@ provide_e2e_tools() {
   has go || { echo "mainstay: the end-to-end tests need Go 1.26: https://go.dev/dl" >&2; return 1; }
   find_tool ssh openssh-client "to copy files to hosts" && find_tool openssl openssl "to create certificates" &&
     find_tool curl curl "to test servers" && find_tool jq jq "to read JSON in scripts" || return 1
-  ! runs 'Server|Guided|CloudProviders' || find_tool chromium chromium "to test the pages of the server" || return 1
+  ! runs 'Server|ServerVolumes|Guided|CloudProviders' || find_tool chromium chromium "to test the pages of the server" || return 1
   ! runs Mac || { find_tool zip zip "to build the zip" && find_tool unzip unzip "to unpack it" && find_tool shasum perl "to verify a JDK"; } || return 1
   ! runs VirtualMachine || find_tool qemu-aarch64-static qemu-user-static "to run programs for arm64" || return 1
   ! runs 'Package|ServerLife|CloudProviders|Guided' || find_postgres || return 1
   ! runs OtherImplementations || { find_tool bsdtar libarchive-tools "to read a seed image" && find_python_tools provider-tools e2e/provider-tools.txt; } || return 1
   ! runs NodeController || [ -x "$TOOLS/ipmi/usr/bin/ipmi_sim" ] || unpack_packages ipmi openipmi libopenipmi0 libpopt0 || return 1
-  ! runs 'Bucket|DatabaseBackups|DataLoss|LostMasters|VolumeBackups|VolumeDisks' || find_s3_server || return 1
+  ! runs 'Bucket|DatabaseBackups|DataLoss|LostMasters|ServerVolumes|VolumeBackups|VolumeDisks' || find_s3_server || return 1
   # The second OCI runtime is Debian's runc, because Debian 12's crun is too old for containerd 2.
   ! runs 'Pools|Conformance' || [ -x "$TOOLS/test-programs/usr/sbin/runc" ] || unpack_packages test-programs docker-registry runc
 }

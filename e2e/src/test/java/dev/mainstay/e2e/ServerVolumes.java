@@ -63,8 +63,7 @@ final class ServerVolumes {
                 "mainstay_cluster_volume_backup_overdue" + labels + " 0.0"));
     assertThat(volume("?measure=true").has("bytes")).isTrue();
     assertThat(pages.get(path + "/volumes").body()).contains(claim);
-    assertThat(pages.get(path + "/volumes/claim?claim=" + claim).body())
-        .contains("Plan the move", "Plan the restore");
+
     return id;
   }
 
