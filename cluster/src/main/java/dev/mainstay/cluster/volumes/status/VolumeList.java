@@ -37,7 +37,7 @@ public record VolumeList(List<Entry> volumes, List<Problem> problems) {
    * @param capacity what the claim has requested, which nothing enforces
    * @param bytes the disk usage; empty if it was not measured
    * @param policy {@code wait}, {@code discard} or {@code restore}
-   * @param backups {@code off}, {@code none}, {@code ok}, {@code old} or {@code failing}
+   * @param backups the state of its backups, as {@link BackupHealth#word} returns it
    * @param isOverdue whether its backup is old, even if it is also failing
    * @param transfer the kind of an unfinished transfer, such as {@code move}; empty if there is
    *     none
