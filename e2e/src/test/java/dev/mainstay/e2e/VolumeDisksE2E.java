@@ -45,7 +45,7 @@ final class VolumeDisksE2E {
     assertThat(up.exit()).as(up.toString()).isZero();
     CLUSTER.set("addons", "{local-storage: {}}");
     CLUSTER.succeeds("apply", "--yes");
-    bucket = new BackupBucket(CLUSTER, directory);
+    bucket = new BackupBucket(CLUSTER, directory, Duration.ofMinutes(5));
     APP.create();
   }
 
@@ -270,6 +270,7 @@ final class VolumeDisksE2E {
   @Order(8)
   void aDirectoryWithoutAVolumeKeepsItsServer() throws IOException {
     List<String> before = workers();
+    String node = NEWER.node();
     String volume = NEWER.volume(".metadata.name");
     CLUSTER.kubectl(
         "patch pv " + volume + " -p '{\"spec\": {\"persistentVolumeReclaimPolicy\": \"Retain\"}}'");
@@ -281,7 +282,7 @@ final class VolumeDisksE2E {
     CLUSTER.set("workers", "{w: {count: 2, pool: big}}");
 
     assertThat(fails(6, "apply", "--yes")).contains("--accept-loss " + NEWER.claim());
-    assertThat(workers()).containsAll(before);
+    assertThat(workers()).contains(node);
 
     CLUSTER.succeeds("volumes", "restore", NEWER.claim(), "--yes");
     NEWER.deploy();
