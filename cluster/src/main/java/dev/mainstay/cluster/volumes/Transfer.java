@@ -320,6 +320,17 @@ public record Transfer(
         + ClaimName.join(claims());
   }
 
+  /** What {@code item} has on a node. A copy has the ID that {@code volumes list} shows. */
+  public String describe(Item item) {
+    return hasFinished()
+        ? "the %s copy %s of %s"
+            .formatted(
+                stage == Stage.KEPT ? "kept" : "unused",
+                copyId(source, item.old().path()),
+                item.claim())
+        : describe();
+  }
+
   /** The problem of an unfinished transfer. */
   public Problem unfinished(ClusterSpec spec) {
     String claim = claims().getFirst().toString();

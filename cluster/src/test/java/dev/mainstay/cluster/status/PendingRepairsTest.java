@@ -33,8 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever a plan would repair, the status reports. */
 final class PendingRepairsTest {
-  private static final String FILE =
-      "name: demo\nkubernetes: 1.36.3\nmasters: {m1: 10.77.0.11}\nworkers: {w1: %s}\n";
+
   private static final ClusterSpec SPEC = Fixture.spec(1, 1);
 
   private final Bundle bundle;
@@ -99,7 +98,8 @@ final class PendingRepairsTest {
   void whatAPlanWouldChangeInTheApiIsReported(String rest) {
     ClusterSpec spec =
         ClusterFile.decode(
-                FILE.formatted(rest.replace("ADDRESS", Fixture.node(SPEC, "w1").address().value())),
+                "name: demo\nkubernetes: 1.36.3\nmasters: {m1: 10.77.0.11}\nworkers: {w1: %s}\n"
+                    .formatted(rest.replace("ADDRESS", Fixture.node(SPEC, "w1").address().value())),
                 Path.of("cluster.yaml"),
                 Path.of("/"))
             .spec()

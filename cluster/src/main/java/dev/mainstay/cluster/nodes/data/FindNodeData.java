@@ -84,9 +84,11 @@ public final class FindNodeData {
               && transfer.source().equals(node.value());
       if (isKept || (transfer.needs(node.value()) && !isFinishedBy(saved, transfer, node))) {
         transfer
-            .claims()
-            .forEach(claim ->
-                found.add(Loss.ofClaim(target.shortName(), claim.toString(), transfer.describe())));
+            .items()
+            .forEach(item ->
+                found.add(
+                    Loss.ofClaim(
+                        target.shortName(), item.claim().toString(), transfer.describe(item))));
       }
     }
     for (String namespace : volumes.namespacesOfUnpinned()) {

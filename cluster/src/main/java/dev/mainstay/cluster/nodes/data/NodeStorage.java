@@ -118,7 +118,8 @@ final class NodeStorage {
   private static Stream<Loss> describe(NodeIdentifiers node, JsonNode metadata, JsonNode pod) {
     String app = metadata.at("/labels/app").asString("");
     if (app.startsWith("rook-")) {
-      return Stream.ofNullable(ROOK.get(app)).map(what -> Loss.ofNode(node.shortName(), app, what));
+      return Optional.ofNullable(ROOK.get(app)).stream()
+          .map(what -> Loss.ofNode(node.shortName(), app, what));
     }
     return pod.path("volumes")
         .valueStream()

@@ -21,7 +21,6 @@ import dev.mainstay.cluster.volumes.transfer.CancelTransfer;
 import dev.mainstay.cluster.volumes.transfer.ClaimPods;
 import dev.mainstay.cluster.volumes.transfer.Rebind;
 import dev.mainstay.controller.volumes.Backup;
-import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.controller.volumes.Snapshot;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.model.Failure;
@@ -279,12 +278,7 @@ public final class PlanRestores {
     if (claim.isMissingNode() && request.as().isEmpty()) {
       notes.add(waitsForClaim(to));
     }
-    if (!from.equals(to) && !new LocalVolume(volume).path().isEmpty()) {
-      losses.add(
-          Loss.of(
-              to.toString(),
-              "the current data of the existing claim " + to + ", which stays only as a copy"));
-    }
+
     return new Transfer.Item(
         PersistentVolumes.withLastBackup(volume, Optional.of(backup).filter(_ -> from.equals(to))),
         "",
@@ -324,6 +318,14 @@ public final class PlanRestores {
     for (Transfer.Item item : transfer.items()) {
       Transfer.Origin origin = item.origin().orElseThrow();
       boolean isOther = !origin.claim().equals(item.claim().toString());
+      if (isOther && !item.old().path().isEmpty()) {
+        losses.add(
+            Loss.of(
+                item.claim().toString(),
+                "the current data of the existing claim "
+                    + item.claim()
+                    + ", which stays only as a copy"));
+      }
       phrases.add(
           (isOther ? (item.createsClaim() ? "the new claim " : "the existing claim ") : "")
               + item.claim()

@@ -1,12 +1,17 @@
 package dev.mainstay.cluster.volumes.restore;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.cluster.volumes.VolumeAction;
 import dev.mainstay.cluster.volumes.VolumeContext;
+import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.cluster.volumes.transfer.RunTransfer;
 import dev.mainstay.controller.volumes.Backup;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import java.time.Duration;
 import java.util.List;
 
@@ -30,14 +35,27 @@ public record RestoreVolumes(Transfer transfer, Duration timeout) implements Vol
           origin.backup().kind() == Backup.Kind.DUMP
               ? ""
               : origin.path().replaceFirst("/[^/]*$", "");
-      context
-          .remote()
-          .run(
-              context.require(transfer.target()),
-              "restoring a volume",
-              "volumes/backup/restore",
-              List.of(origin.claim(), origin.backup().id(), item.directory(), parent),
-              Duration.ofDays(1));
+      try {
+        context
+            .remote()
+            .run(
+                context.require(transfer.target()),
+                "restoring a volume",
+                "volumes/backup/restore",
+                List.of(origin.claim(), origin.backup().id(), item.directory(), parent),
+                Duration.ofDays(1));
+      } catch (Failure.Failed failed) {
+        throw new Failure.Failed(
+            VolumeError.VOLUME_TRANSFER_FAILED,
+            item.claim().toString(),
+            "the backup %s could not be restored: %s"
+                .formatted(origin.backup().shortId(), failed.what()),
+            Message.of(
+                "The claim is unchanged. If the bucket or the disk was the cause, fix it and run"
+                    + " the same command again. If the backup is damaged, choose another one with"
+                    + " `--backup ID`. To cancel the restore, run %s.",
+                mainstay("volumes undo " + item.claim())));
+      }
     }
   }
 

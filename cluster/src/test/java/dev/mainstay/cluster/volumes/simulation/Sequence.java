@@ -107,23 +107,24 @@ final class Sequence {
   /** Returns whether it ran to its end with all nodes. */
   private boolean command(String name, String claim, Command command) throws InterruptedException {
     boolean hasFault = random.nextInt(3) == 0;
-    ClusterSpec spec = random.nextInt(10) == 0 ? World.WITHOUT_W3 : World.SPEC;
+    boolean isOld = random.nextInt(10) == 0;
+    ClusterSpec spec = isOld ? World.WITHOUT_W3 : World.SPEC;
     World.Fault fault = pick(List.of(World.Fault.values()));
     int at = hasFault ? random.nextInt(45) : -1;
     story.add(
         name
             + (hasFault ? ", " + fault + " at " + at : "")
-            + (spec == World.SPEC ? "" : ", from an old checkout"));
+            + (isOld ? ", from an old checkout" : ""));
     world.begin(fault, at);
     boolean isClean = false;
     try {
       command
           .run(new Commands(world, spec, Commands.FAULT_TIMEOUT))
           .forEach(step -> story.add("    " + step));
-      isClean = spec == World.SPEC && world.down.isEmpty();
+      isClean = !isOld && world.down.isEmpty();
     } catch (Failure.Usage refused) {
       story.add("    " + refused.what());
-      isClean = spec == World.SPEC && world.down.isEmpty();
+      isClean = !isOld && world.down.isEmpty();
     } catch (World.Killed | Failure ended) {
       story.add("    " + ended);
     }

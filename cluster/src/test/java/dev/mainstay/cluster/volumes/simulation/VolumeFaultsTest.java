@@ -338,6 +338,18 @@ final class VolumeFaultsTest {
   }
 
   @Test
+  void aResumedRestoreIntoAnExistingClaimDeclaresTheLossAgain() throws InterruptedException {
+    world.bucket.damage("shop/one", commands.backUp("one"), false);
+    world.createClaim("two", "w1", false);
+    assertThatThrownBy(() -> commands.run(commands.planRestore(restoreAs("two"))))
+        .hasMessageContaining("could not be restored");
+
+    assertThat(commands.planRestore(restoreAs("two")).losses())
+        .map(Loss::name)
+        .containsExactly("shop/two");
+  }
+
+  @Test
   void aRestoreWhoseClaimCannotBeCreatedIsRefusedOrCanBeUndone() throws InterruptedException {
     String id = commands.backUp("one").id().substring(0, 8);
     assertThatThrownBy(() -> ClaimName.parse("default/a..b")).isInstanceOf(Failure.Usage.class);

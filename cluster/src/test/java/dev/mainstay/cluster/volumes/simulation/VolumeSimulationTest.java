@@ -33,7 +33,7 @@ final class VolumeSimulationTest {
   void noSequenceLosesData() throws InterruptedException {
     assertThat(
             violations(SEED, SEQUENCES, Set.of()).stream()
-                .sorted(Comparator.comparing(String::length))
+                .sorted(Comparator.comparingInt(String::length))
                 .limit(3))
         .isEmpty();
   }
