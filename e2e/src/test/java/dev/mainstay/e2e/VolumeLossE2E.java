@@ -51,6 +51,7 @@ final class VolumeLossE2E {
     CLUSTER.set("autopilot", "{replace: {after: 30s, perDay: 2}}");
     CLUSTER.succeeds("apply", "--yes");
     database.awaitReadyInstances(3);
+    moveAStandby(database);
 
     Program.Running autopilot = CLUSTER.program.start(CLUSTER.with("autopilot", "-v"));
     try {
@@ -65,6 +66,21 @@ final class VolumeLossE2E {
     assertThat(CLUSTER.kubectl("get pv --no-headers").lines())
         .hasSize(6)
         .allMatch(line -> line.contains("Bound"));
+  }
+
+  /** A clone would have new claims, and would need as much space again. */
+  private static void moveAStandby(CloudNativePg database) {
+    String claims = "get pvc -o jsonpath='{..metadata.uid}'";
+    String before = CLUSTER.kubectl(claims);
+    String node =
+        CLUSTER.kubectl(
+            "get pods -l cnpg.io/instanceRole=replica -o jsonpath='{.items[0].spec.nodeName}'");
+
+    CLUSTER.succeeds("apply", "--yes", "--replace", node.replaceFirst("[.].*", ""));
+
+    database.awaitReadyInstances(3);
+    assertThat(CLUSTER.kubectl(claims)).isEqualTo(before);
+    assertThat(CLUSTER.kubectl("get pv -o yaml")).doesNotContain(node);
   }
 
   private static void loseThePrimary(CloudNativePg database, Program.Running autopilot, int round) {

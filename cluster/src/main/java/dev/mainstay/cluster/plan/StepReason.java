@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.plan;
 
+import dev.mainstay.engine.Plan;
+
 /** The reasons why a step is in a plan. A feature may also declare its own. */
 public enum StepReason implements ClusterReason {
   /** The host lacks artifacts of the bundle, or has changed ones. */
@@ -117,6 +119,12 @@ public enum StepReason implements ClusterReason {
 
   StepReason(Autonomy autonomy) {
     this.autonomy = autonomy;
+  }
+
+  /** Whether {@code plan} changes the files of a node, or the stored configuration. */
+  public static boolean appliesFile(Plan<Action> plan) {
+    return plan.steps().stream()
+        .anyMatch(step -> step.reason() == HOST_DIFFERS || step.reason() == DESCRIPTION_DIFFERS);
   }
 
   @Override

@@ -58,7 +58,7 @@ public final class Labels {
   }
 
   /** Whether Kubernetes may be installed on it. */
-  static boolean isReady(Server server) {
+  public static boolean isReady(Server server) {
     return !isUnfinished(server)
         && key(server, HOST_KEY).isPresent()
         && Address.parse(server.address()).filter(Address::isOfAHost).isPresent();

@@ -331,8 +331,10 @@ public record Transfer(
         : describe();
   }
 
-  /** The problem of an unfinished transfer. */
-  public Problem unfinished(ClusterSpec spec) {
+  /**
+   * The problem of an unfinished transfer. It is an error if it leaves a claim without a volume.
+   */
+  public Problem unfinished(ClusterSpec spec, Predicate<ClaimName> lacksVolume) {
     String claim = claims().getFirst().toString();
     String resume =
         switch (kind) {
@@ -341,7 +343,10 @@ public record Transfer(
           case UNDO -> "volumes undo " + claim;
           case RECOVERY, DISCARD, FOLLOW -> "apply";
         };
-    return Problem.warning(
+    return new Problem(
+        stage == Stage.SWITCHING && claims().stream().anyMatch(lacksVolume)
+            ? Problem.Severity.ERROR
+            : Problem.Severity.WARNING,
         VolumeError.VOLUME_TRANSFER_UNFINISHED,
         ClaimName.join(claims()),
         "its "
@@ -377,7 +382,7 @@ public record Transfer(
 
   /** Refuses another change of its claims or its nodes. */
   public Failure refusal(ClusterSpec spec) {
-    Problem problem = unfinished(spec);
+    Problem problem = unfinished(spec, _ -> false);
     return new Failure.Refused(problem.code(), problem.where(), problem.what(), problem.remedy());
   }
 }

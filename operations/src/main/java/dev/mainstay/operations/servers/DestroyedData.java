@@ -10,6 +10,7 @@ import dev.mainstay.cluster.servers.removal.ServerData;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.ClusterVolumes;
 import dev.mainstay.cluster.volumes.Volume;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.file.VolumeBackupKeys;
@@ -32,7 +33,10 @@ import java.util.stream.Stream;
 record DestroyedData(List<Volume> saved, Map<String, List<Loss>> byServer) {
   private static final String UNKNOWN = "unknown-data";
 
-  /** An unhealthy cluster can be destroyed too, but its data is then unknown. */
+  /**
+   * An unhealthy cluster can be destroyed too, but its data is then unknown. Throws a {@link
+   * Failure} if the volumes of a running cluster are to be saved, and cannot be listed.
+   */
   static DestroyedData find(ProvidedCluster provided, Inventory inventory, boolean backsUp)
       throws InterruptedException {
     try {
@@ -40,17 +44,31 @@ record DestroyedData(List<Volume> saved, Map<String, List<Loss>> byServer) {
       return inventory.state() == Inventory.State.RUNNING
           ? found
           : unknown(inventory, found.byServer());
-    } catch (Failure _) {
+    } catch (Failure failed) {
+      if (savesVolumes(provided.file(), inventory, backsUp)) {
+        throw new Failure.Failed(
+            failed.code(),
+            failed.host(),
+            "the volumes cannot be backed up: " + failed.what(),
+            "Nothing was deleted. Fix the cause, or pass `--no-backup` to destroy the cluster"
+                + " without a last backup.");
+      }
       return unknown(inventory, Map.of());
     }
   }
 
+  private static boolean savesVolumes(ClusterSpec spec, Inventory inventory, boolean backsUp) {
+    return backsUp
+        && inventory.state() == Inventory.State.RUNNING
+        && VolumeBackupKeys.of(spec).isPresent();
+  }
+
   private static DestroyedData query(ServerData data, Inventory inventory, boolean backsUp)
       throws InterruptedException {
-    boolean isRunning = inventory.state() == Inventory.State.RUNNING;
+
     List<Volume> saved = new ArrayList<>();
     Map<String, List<Loss>> byServer = new HashMap<>();
-    if (isRunning && backsUp && VolumeBackupKeys.of(data.spec()).isPresent()) {
+    if (savesVolumes(data.spec(), inventory, backsUp)) {
       ClusterVolumes volumes =
           ClusterVolumes.query(new ApiLists("the volumes", data.remote(), data.masters()));
       for (Server server : inventory.servers()) {

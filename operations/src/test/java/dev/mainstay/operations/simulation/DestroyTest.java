@@ -92,6 +92,30 @@ final class DestroyTest {
     assertThat(run(destruction("unknown-data"), Approval.AUTOMATIC)).isZero();
   }
 
+  /** This API server does not list StorageClasses. */
+  @Test
+  void aFailedQueryDoesNotSkipTheLastBackup() {
+    ClusterText file =
+        FILE.with(
+            """
+              id: ours
+            addons: {local-storage: {}}
+            volumes: {backup: {password: a, s3: {url: 'https://s3.example.com/b', accessKey: b, secretKey: c}}}\
+            """);
+    DestroyOperation operation =
+        Destructions.of(
+            cluster.checkout().cluster(file),
+            new SimulatedProvider(world),
+            new DestroyRequest(
+                DestroyRequest.LastBackups.IF_CONFIGURED, Set.of(), true, Optional.empty()));
+
+    assertThatThrownBy(() -> run(operation, Approval.AUTOMATIC))
+        .isInstanceOfSatisfying(
+            Failure.Failed.class,
+            failed -> assertThat(failed.text()).contains("cannot be backed up", "--no-backup"));
+    assertThat(world.machines).hasSize(3);
+  }
+
   @Test
   void theSameCommandFinishesAfterTheMastersAreGone() throws Exception {
     world.addVolume("db", "w1");

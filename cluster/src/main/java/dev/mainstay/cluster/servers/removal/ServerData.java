@@ -9,6 +9,7 @@ import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.servers.Departure;
 import dev.mainstay.cluster.servers.Labels;
+import dev.mainstay.cluster.servers.Member;
 import dev.mainstay.cluster.servers.ServerError;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.ClusterVolumes;
@@ -49,8 +50,18 @@ public record ServerData(
    */
   public Map<String, List<Loss>> on(List<Server> servers, Function<Server, Set<ClaimName>> saved)
       throws InterruptedException {
+    // A restore of etcd can make the cluster forget a node that has volumes.
+    List<NodeSpec> strays =
+        servers.stream()
+            .filter(server ->
+                spec.has(BuiltInAddon.LOCAL_STORAGE)
+                    && Labels.isReady(server)
+                    && !server.hasState("off")
+                    && spec.node(Labels.node(server)).isEmpty())
+            .map(server -> Member.of(server).in(spec))
+            .toList();
     return on(
-        new FindNodeData(new VolumeContext(spec, remote, masters, List.of(), Clock.systemUTC())),
+        new FindNodeData(new VolumeContext(spec, remote, masters, strays, Clock.systemUTC())),
         servers,
         saved);
   }

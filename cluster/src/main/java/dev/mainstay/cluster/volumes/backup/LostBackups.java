@@ -25,18 +25,13 @@ final class LostBackups {
   private LostBackups() {}
 
   static List<Loss> find(Hosts hosts, ClusterState cluster, Plan<Action> plan) {
-    // The nodes follow their files, and the next plan compares with the stored configuration.
-    boolean takesEffect =
-        plan.steps().stream()
-            .anyMatch(step ->
-                step.reason() == StepReason.HOST_DIFFERS
-                    || step.reason() == StepReason.DESCRIPTION_DIFFERS);
+
     Optional<String> what =
         cluster
             .facts()
             .recorded()
             .flatMap(VolumeBackupKeys::of)
-            .filter(_ -> takesEffect)
+            .filter(_ -> StepReason.appliesFile(plan))
             .flatMap(before -> describe(before, VolumeBackupKeys.of(cluster.spec())));
     if (what.isEmpty()) {
       return List.of();

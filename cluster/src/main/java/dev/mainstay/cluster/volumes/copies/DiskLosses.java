@@ -1,7 +1,11 @@
 package dev.mainstay.cluster.volumes.copies;
 
+import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.volumes.ClusterVolumes;
+import dev.mainstay.cluster.volumes.Pods;
 import dev.mainstay.cluster.volumes.Transfer;
 import dev.mainstay.cluster.volumes.Volume;
 import dev.mainstay.cluster.volumes.VolumeContext;
@@ -11,6 +15,7 @@ import dev.mainstay.cluster.volumes.disks.VolumeDirectory;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -47,7 +52,45 @@ public final class DiskLosses {
       }
       inventory = Inventory.query(context);
     }
+    if (inventory.unreadable().contains(node)
+        || (inventory.unknown().contains(node) && isRunning(node))) {
+      return List.of(
+          Loss.ofNode(
+              name,
+              "directories",
+              Loss.POSSIBLY + "directories of volumes, which could not be listed"));
+    }
     return of(inventory, node, name);
+  }
+
+  /**
+   * Only its SSH server is unavailable. A Node stays Ready for a while after its machine has died.
+   */
+  private boolean isRunning(String node) throws InterruptedException {
+    String path = ApiKind.NODE.path("", node);
+    return context.find(path).filter(Pods::isReady).isPresent()
+        && KubeClient.checking("the kubelet", context.remote(), context.masters())
+            .within(Duration.ofSeconds(3))
+            .read(ApiRequest.get(path + "/proxy/healthz"))
+            .isSuccess();
+  }
+
+  /**
+   * The directories of deleted claims that the nodes delete immediately if they keep them for
+   * {@code time}.
+   */
+  public List<Loss> olderThan(Duration time) throws InterruptedException {
+    return Inventory.query(context).copies().stream()
+        .filter(copy ->
+            copy.kind() == Copy.Kind.DELETED && copy.time().plus(time).isBefore(context.now()))
+        .map(copy ->
+            Loss.of(
+                copy.claim().toString(), phrase(copy) + " on " + context.shortName(copy.node())))
+        .toList();
+  }
+
+  private static String phrase(Copy copy) {
+    return "the %s copy %s of %s".formatted(copy.kind().word(), copy.id(), copy.claim());
   }
 
   /** The directories outlive the add-on. */
@@ -63,13 +106,6 @@ public final class DiskLosses {
 
   private static List<Loss> of(Inventory inventory, String node, NodeName name) {
     ClusterVolumes volumes = inventory.volumes();
-    if (inventory.unreadable().contains(node)) {
-      return List.of(
-          Loss.ofNode(
-              name,
-              "directories",
-              Loss.POSSIBLY + "directories of volumes, which could not be listed"));
-    }
     Set<String> inspected =
         inventory.disks().stream().map(NodeDisks::node).collect(Collectors.toSet());
     if (!inspected.contains(node)) {
@@ -96,11 +132,7 @@ public final class DiskLosses {
                         || isDispensable(inventory, copy, record))
                 .isEmpty())
         .map(copy -> {
-          Loss loss =
-              Loss.ofClaim(
-                  name,
-                  copy.claim().toString(),
-                  "the %s copy %s of %s".formatted(copy.kind().word(), copy.id(), copy.claim()));
+          Loss loss = Loss.ofClaim(name, copy.claim().toString(), phrase(copy));
           return copy.kind() == Copy.Kind.DELETED && !isNeeded(inventory, copy)
               ? loss.onlyNamed()
               : loss;

@@ -338,7 +338,7 @@ final class FindVolumeSteps {
         case FOLLOW -> {}
         case MOVE, RESTORE, UNDO -> {
           if (facts.removals().stream().noneMatch(removal -> transfer.needs(nameOf(removal)))) {
-            observation.warn(transfer.unfinished(spec));
+            observation.warn(transfer.unfinished(spec, _ -> false));
           }
         }
       }

@@ -1,6 +1,8 @@
 package dev.mainstay.cluster.volumes.removal;
 
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Milestone;
 import dev.mainstay.cluster.pipeline.Observation;
@@ -9,21 +11,28 @@ import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.pipeline.StatusProbe;
+import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.cluster.volumes.VolumePlan;
 import dev.mainstay.cluster.volumes.VolumeReason;
+import dev.mainstay.cluster.volumes.copies.DiskLosses;
 import dev.mainstay.cluster.volumes.copies.Inventory;
 import dev.mainstay.cluster.volumes.move.PlanMoves;
 import dev.mainstay.cluster.volumes.repair.Repair;
 import dev.mainstay.cluster.volumes.status.DiskHealth;
 import dev.mainstay.cluster.volumes.status.VolumeHealth;
+import dev.mainstay.engine.Plan;
 import dev.mainstay.model.BuiltInAddon;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -61,6 +70,32 @@ public final class VolumesFeature implements Feature {
             Problem.warning(
                 VolumeError.VOLUME_WILL_MOVE, move.node(), move.note(), "No action is needed."))
         .toList();
+  }
+
+  /**
+   * The nodes apply a shorter {@code volumes.keepDeleted} to the claims that are already deleted.
+   */
+  @Override
+  public List<Loss> losses(Hosts hosts, ClusterState cluster, Plan<Action> plan)
+      throws InterruptedException {
+    Duration time = keepDeleted(cluster.spec());
+    if (!cluster.spec().has(BuiltInAddon.LOCAL_STORAGE)
+        || cluster
+            .facts()
+            .recorded()
+            .filter(stored -> keepDeleted(stored).compareTo(time) > 0)
+            .isEmpty()
+        || !StepReason.appliesFile(plan)) {
+      return List.of();
+    }
+    return new DiskLosses(
+            VolumeContext.of(
+                cluster.spec(), cluster.facts(), new RemoteScripts(hosts), Clock.systemUTC()))
+        .olderThan(time);
+  }
+
+  private static Duration keepDeleted(ClusterSpec spec) {
+    return spec.get(VolumeBackupKeys.VOLUMES).keepDeleted();
   }
 
   @Override

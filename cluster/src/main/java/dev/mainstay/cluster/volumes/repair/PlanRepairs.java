@@ -205,8 +205,8 @@ public record PlanRepairs(VolumeContext context, Inventory inventory, Duration t
                           repair.part(),
                           isLeaving.test(node)
                               || volumes.stream()
-                                  .anyMatch(
-                                      volume -> inventory.directory(volume.local()).isEmpty())));
+                                  .map(Volume::local)
+                                  .anyMatch(inventory::isMissing)));
                 }));
     return repairs;
   }

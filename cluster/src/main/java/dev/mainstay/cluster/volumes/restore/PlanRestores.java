@@ -116,17 +116,14 @@ public final class PlanRestores {
     return VolumePlan.of("volumes/restore", "restore volumes", parts).with(notes, losses);
   }
 
-  /**
-   * A directory on a node is newer than any backup of it, unless the claim has its own backups by
-   * now.
-   */
-  private Optional<Copy> copy(ClaimName claim) {
+  /** The directory on a node that is to be used instead of a backup. */
+  private Optional<Copy> copy(ClaimName claim) throws InterruptedException {
     Optional<Copy> copy =
         request.copy().isEmpty()
             ? local.latest(claim)
             : Optional.of(inventory.require(claim, request.copy()));
     if (request.copy().isEmpty()
-        && (request.needsBucket() || volumes.find(claim).flatMap(Volume::lastBackup).isPresent())) {
+        && (request.needsBucket() || (copy.isPresent() && hasNewerBackup(copy.get())))) {
       copy.ifPresent(other ->
           notes.add(
               Message.of(
@@ -150,6 +147,27 @@ public final class PlanRestores {
               mainstay("volumes list")));
     }
     return copy;
+  }
+
+  /** A later claim of the same name may have been lost too. A copy needs no working bucket. */
+  private boolean hasNewerBackup(Copy copy) throws InterruptedException {
+    if (volumes.find(copy.claim()).flatMap(Volume::lastBackup).isPresent()) {
+      return true;
+    }
+    if (copy.kind() != Copy.Kind.DELETED || VolumeBackupKeys.of(context.spec()).isEmpty()) {
+      return false;
+    }
+    try {
+      BackupHistory all = backups(copy.claim());
+      return all.backups().stream()
+          .anyMatch(one -> all.isOwn(one) && one.time().isAfter(copy.time()));
+    } catch (Failure.Failed | Failure.Unreachable unknown) {
+      notes.add(
+          Message.of(
+              "%s may have a newer backup, because its backups could not be listed: %s",
+              copy.claim(), unknown.what()));
+      return false;
+    }
   }
 
   private static Message waitsForClaim(ClaimName claim) {

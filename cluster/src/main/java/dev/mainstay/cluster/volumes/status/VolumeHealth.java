@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The warnings about volumes in the status. */
+/** The problems of volumes in the status. */
 public record VolumeHealth(VolumeContext context) {
   public List<Problem> problems(ClusterVolumes volumes) {
     List<Problem> problems = new ArrayList<>();
     volumes.transfers().stream()
         .filter(transfer -> !transfer.hasFinished())
-        .forEach(transfer -> problems.add(transfer.unfinished(context.spec())));
+        .forEach(
+            transfer -> problems.add(transfer.unfinished(context.spec(), volumes::lacksVolume)));
     for (Volume volume : volumes.bound()) {
       Stream.of(volume.policy().mistake(), volume.options().mistake())
           .flatMap(Optional::stream)

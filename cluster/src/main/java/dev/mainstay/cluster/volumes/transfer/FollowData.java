@@ -41,27 +41,37 @@ public record FollowData(Transfer transfer, Duration timeout) implements VolumeA
 
   private void rebind(VolumeContext context, Progress progress) throws InterruptedException {
     Rebind rebind = new Rebind(context);
-    // A volume that is absent now has no other record.
-    Transfer switching = context.save(transfer.at(Transfer.Stage.SWITCHING));
+    boolean isInPlace = transfer.replacedDirectories().isEmpty();
+    boolean isResumed = transfer.stage() == Transfer.Stage.SWITCHING;
+    boolean isDue = isInPlace || !isResumed || !rebind.hasSwitched(transfer);
+    if (isDue) {
+      rebind.requireAdmission(transfer);
+    }
+    // A volume that is absent now has no other record. A resumed run may have set Retain itself.
+    Transfer switching =
+        context.save(
+            (isResumed ? transfer : rebind.withLivePolicies(transfer))
+                .at(Transfer.Stage.SWITCHING));
     for (Transfer other : Transfer.parse(context.lists().items(Transfer.LIST))) {
       if (!other.hasFinished() && !other.id().equals(transfer.id())) {
         context.forget(other, item -> claims().contains(item.claim()));
       }
     }
-    boolean isInPlace = transfer.replacedDirectories().isEmpty();
-    if (isInPlace || !rebind.hasSwitched(switching)) {
-      rebind.requireAdmission(switching);
-      rebind.hold(switching);
-      if (!isInPlace) {
+    if (isInPlace) {
+      mark(context, progress);
+      rebind.recreate(switching);
+    } else {
+      if (isDue) {
+        rebind.hold(switching);
         progress.at("stopping the pods");
         Directories target = new Directories(context, transfer.target());
         // After a restore of etcd, a pod that the API no longer knows may still be stopping there.
         new ClaimPods(context, switching)
             .stop(timeout, () -> target.areUnused(transfer.newDirectories()));
+        mark(context, progress);
       }
-      mark(context, progress);
+      rebind.bindNew(switching);
     }
-    rebind.bindNew(switching);
     RunTransfer steps = new RunTransfer(context, timeout);
     steps.retireOld(switching, progress);
     steps.keepOld(switching);

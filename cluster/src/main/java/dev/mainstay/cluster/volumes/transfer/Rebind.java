@@ -104,6 +104,18 @@ public record Rebind(VolumeContext context) {
     bind(transfer.newVolumes());
   }
 
+  /**
+   * Replaces volumes that stay in their place. At most one claim is without its volume at a time.
+   */
+  void recreate(Transfer transfer) throws InterruptedException {
+    for (Transfer.Item item : transfer.items()) {
+      Transfer one = transfer.only(item::equals);
+      hold(one);
+      create(one.newVolumes().getFirst());
+    }
+    restorePolicies(transfer.newVolumes());
+  }
+
   /** Creates the claims that a restore has announced. */
   void createClaims(Transfer transfer) throws InterruptedException {
     for (Transfer.Item item : transfer.only(Transfer.Item::createsClaim).items()) {
@@ -142,21 +154,30 @@ public record Rebind(VolumeContext context) {
     }
   }
 
-  /** A volume that does not bind would be released, so it has {@code Retain} until it is bound. */
   private void bind(List<LocalVolume> volumes) throws InterruptedException {
     for (LocalVolume volume : volumes) {
-      JsonNode retained = PersistentVolumes.withReclaimPolicy(volume.object(), "Retain");
-      ApiRequest create = ApiRequest.send("POST", ApiKind.PERSISTENT_VOLUME.path(""), retained);
-      if (context.write(List.of(create)).getFirst().isSuccess()) {
-        continue;
-      }
-      Optional<LocalVolume> existing = live(volume);
-      existing.ifPresent(found -> requireSamePlace(volume, found));
-      if (existing.filter(found -> !Pods.isTerminating(found.object())).isEmpty()) {
-        delete(volume);
-        context.change(List.of(create));
-      }
+      create(volume);
     }
+    restorePolicies(volumes);
+  }
+
+  /** A volume that does not bind would be released, so it has {@code Retain} until it is bound. */
+  private void create(LocalVolume volume) throws InterruptedException {
+    JsonNode retained = PersistentVolumes.withReclaimPolicy(volume.object(), "Retain");
+    ApiRequest create = ApiRequest.send("POST", ApiKind.PERSISTENT_VOLUME.path(""), retained);
+    if (context.write(List.of(create)).getFirst().isSuccess()) {
+      return;
+    }
+    Optional<LocalVolume> existing = live(volume);
+    existing.ifPresent(found -> requireSamePlace(volume, found));
+    if (existing.filter(found -> !Pods.isTerminating(found.object())).isEmpty()) {
+      delete(volume);
+      context.change(List.of(create));
+    }
+  }
+
+  /** Waits until each volume is bound, and then gives it its own reclaim policy. */
+  private void restorePolicies(List<LocalVolume> volumes) throws InterruptedException {
     for (LocalVolume volume : volumes) {
       if (volume.claimUid().isEmpty() || awaitBound(volume)) {
         context.change(List.of(setPolicy(volume, PersistentVolumes.reclaimPolicy(volume))));

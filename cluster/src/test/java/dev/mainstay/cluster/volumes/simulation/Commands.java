@@ -136,13 +136,16 @@ record Commands(World world, ClusterSpec spec, Duration timeout) {
   }
 
   /** The part of an apply that repairs volumes. */
+  VolumePlan planApply() throws InterruptedException {
+    return VolumePlan.of(
+        "volumes/repair",
+        "",
+        new PlanRepairs(context(), inventory(), timeout)
+            .forApply(_ -> false, Set.of()).stream().map(Repair::part).toList());
+  }
+
   List<String> apply() throws InterruptedException {
-    return run(
-        VolumePlan.of(
-            "volumes/repair",
-            "",
-            new PlanRepairs(context(), inventory(), timeout)
-                .forApply(_ -> false, Set.of()).stream().map(Repair::part).toList()));
+    return run(planApply());
   }
 
   List<String> restoreEtcd(Map<String, Map<String, ObjectNode>> backup)

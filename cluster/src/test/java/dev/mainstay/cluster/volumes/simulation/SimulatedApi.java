@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -30,6 +31,10 @@ final class SimulatedApi {
   boolean rejectsClaims;
 
   boolean rejectsDryRuns;
+
+  /** The Nodes whose kubelets do not respond. */
+  Predicate<String> isDown = _ -> false;
+
   private final LongSupplier now;
   private int uids;
 
@@ -113,6 +118,9 @@ final class SimulatedApi {
       return request.method().equals("GET")
           ? response(200, JsonMapper.shared().valueToTree(Map.of("items", all.values())))
           : post(path[0], (ObjectNode) body, isDryRun);
+    }
+    if (request.path().endsWith("/proxy/healthz") && isDown.test(path[1])) {
+      return response(503, yaml("{}"));
     }
     if (path[1].equals("local-path-config")) {
       return response(

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.providers.Provider;
+import dev.mainstay.cluster.providers.Server;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.servers.removal.ServerData;
 import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.cluster.volumes.PersistentVolumes;
 import dev.mainstay.cluster.volumes.Transfer;
@@ -12,6 +16,7 @@ import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeObjects;
 import dev.mainstay.cluster.volumes.VolumePlan;
 import dev.mainstay.cluster.volumes.copies.Copy;
+import dev.mainstay.cluster.volumes.copies.DiskLosses;
 import dev.mainstay.cluster.volumes.loss.RecoverVolumes;
 import dev.mainstay.cluster.volumes.restore.RestoreRequest;
 import dev.mainstay.cluster.volumes.transfer.Rebind;
@@ -19,9 +24,14 @@ import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.controller.volumes.Snapshot;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Output;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,6 +164,119 @@ final class VolumeFaultsTest {
   }
 
   @Test
+  void aServerThatARestoreOfEtcdHasForgottenIsInspected() throws InterruptedException {
+    var backup = world.api.backUp();
+    world.createClaim("two", "w3", false);
+    world.api.restore(backup);
+    Server server =
+        new Server(
+            "3",
+            "w3",
+            Map.of("mainstay-node", "w3", "mainstay-host-key", "1"),
+            "",
+            "",
+            "192.0.2.13",
+            "",
+            "running");
+    Provider withoutDisks =
+        (Provider)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Provider.class},
+                (_, _, _) -> List.of());
+
+    assertThat(
+            new ServerData(
+                    withoutDisks,
+                    World.WITHOUT_W3,
+                    new RemoteScripts(world.hosts),
+                    World.SPEC.masters())
+                .on(List.of(server), _ -> Set.of())
+                .get("3"))
+        .singleElement()
+        .matches(loss -> loss.needsConsent() && loss.name().equals("shop/two"));
+  }
+
+  @Test
+  void aRunningNodeWithoutSshIsNotEmpty() throws InterruptedException {
+    world.stop("w3");
+    assertThat(commands.losses("w3")).isEmpty();
+
+    world.api.isDown = _ -> false;
+
+    assertThat(commands.losses("w3")).map(Loss::name).containsExactly("w3:directories");
+  }
+
+  @Test
+  void aKilledRepairLeavesAtMostOneClaimWithoutAVolumeAndDegradesTheCluster()
+      throws InterruptedException {
+    World killed =
+        interrupted(
+            () -> {
+              World old = new World();
+              List.of("a", "b", "c").forEach(name -> old.createClaim(name, "w1", true));
+              return old;
+            },
+            Commands::apply,
+            state -> state.volume("c").isEmpty());
+    Commands later = new Commands(killed);
+
+    assertThat(killed.api.volumes()).hasSize(2);
+    assertThat(later.status())
+        .filteredOn(Problem::isError)
+        .singleElement()
+        .asString()
+        .contains("its repair is unfinished");
+
+    later.apply();
+
+    assertThat(later.status()).isEmpty();
+    assertThat(killed.api.volumes().values())
+        .map(LocalVolume::new)
+        .map(PersistentVolumes::reclaimPolicy)
+        .containsExactly("Delete", "Delete", "Delete");
+  }
+
+  @Test
+  void aRepairKeepsAPolicyThatWasSetAfterItsPlan() throws InterruptedException {
+    world.createClaim("old", "w1", true);
+    VolumePlan plan = commands.planApply();
+    ((ObjectNode) world.volume("old").orElseThrow().object())
+        .withObject("/spec")
+        .put("persistentVolumeReclaimPolicy", "Retain");
+
+    commands.run(plan);
+
+    assertThat(world.volume("old").map(PersistentVolumes::reclaimPolicy)).contains("Retain");
+  }
+
+  @Test
+  void aDeletedDirectoryIsNotPreferredToANewerBackup() throws InterruptedException {
+    world.deleteClaim("one");
+    world.createClaim("one", "w1", false);
+    String newer = commands.backUp("one").id().substring(0, 8);
+    world.deleteClaim("one");
+    world.stop("w1");
+
+    assertThat(commands.restore("one", "", ""))
+        .singleElement()
+        .asString()
+        .contains("from the backup " + newer);
+  }
+
+  @Test
+  void aShorterTimeForDeletedClaimsNamesThoseThatExpire() throws InterruptedException {
+    world.createClaim("two", "w1", false);
+    world.deleteClaim("one");
+    world.now += 7200;
+    world.deleteClaim("two");
+
+    assertThat(new DiskLosses(commands.context()).olderThan(Duration.ofHours(1)))
+        .singleElement()
+        .matches(loss -> loss.needsConsent() && loss.name().equals("shop/one"));
+  }
+
+  @Test
   void undoAndDiscardChangeOnlyTheNamedClaim() throws InterruptedException {
     world.createClaim("two", "w2", false);
     List.of("one", "two").forEach(commands::backUp);
@@ -218,13 +341,13 @@ final class VolumeFaultsTest {
         .singleElement()
         .matches(loss -> !loss.needsConsent() && loss.name().equals("shop/one"));
     assertThat(status()).isEmpty();
+    world.hosts.answer("volumes/backup/snapshots", new Output(1, "", "connection refused"));
     world.createClaim("one", "w1", false);
     assertThat(commands.restore("one", "", ""))
         .singleElement()
         .asString()
         .contains("deleted with its claim");
     assertThat(writesOf("one")).containsAll(before);
-    assertThat(world.hosts.scripts()).noneMatch(script -> script.contains("backup"));
   }
 
   @Test

@@ -104,6 +104,7 @@ final class World {
 
   World() {
     api = new SimulatedApi(() -> now, WORKERS.stream().map(World::nodeName).toList());
+    api.isDown = node -> down.contains(shortName(node));
     Stream.concat(Stream.of("m1"), WORKERS.stream())
         .forEach(node -> disks.put(node, new SimulatedDisk(() -> now)));
     query(
