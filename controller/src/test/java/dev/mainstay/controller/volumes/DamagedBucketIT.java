@@ -6,8 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -120,6 +124,51 @@ final class DamagedBucketIT {
         .containsExactly(good, latest);
     restoresTheVolume(latest);
     restoresTheVolume(node.succeeds("one"));
+  }
+
+  /** The steps at the end are those of the manual. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBackupWhoseObjectsWereMissingForAWhileCanBeRecovered(boolean onlyContent)
+      throws IOException {
+    node.retention = new Retention(1, 0, 0);
+    Backup old = node.succeeds("one");
+    Map<String, byte[]> missing = new HashMap<>();
+    for (String file :
+        node.sh("find %sdata -type f %s".formatted(REPOSITORY, onlyContent ? "-size +1M" : ""))
+            .split("\n", -1)) {
+      missing.put(name(file), Files.readAllBytes(node.root.resolve(file)));
+      node.objects().delete(name(file));
+    }
+    node.sh("mv volumes/one/static expected; head -c 3000000 /dev/urandom > volumes/one/static");
+    node.succeeds("one");
+    missing.forEach(node.objects()::write);
+    node.succeeds("one");
+    assertThat(node.snapshots("one")).map(Snapshot::id).doesNotContain(old.id());
+
+    String original = name(node.sh("ls %sdamaged/*/%s".formatted(REPOSITORY, old.id())));
+    node.objects()
+        .write("a/one/snapshots/" + old.id(), node.objects().read(original).orElseThrow());
+    node.restic("one", "repair index");
+
+    node.restore("one", old);
+    node.sh("cmp expected restored/one/static");
+  }
+
+  @Test
+  void dataIsDeletedAgainAWeekAfterARepair() throws IOException {
+    node.retention = new Retention(1, 0, 0);
+    node.succeeds("one");
+    String pack = largest("data");
+    node.objects()
+        .write(
+            "a/one/damaged/%s/id".formatted(LocalDate.now(ZoneOffset.UTC).minusDays(8)),
+            new byte[1]);
+    node.sh("head -c 3000000 /dev/urandom > volumes/one/static");
+
+    node.succeeds("one");
+
+    assertThat(node.root.resolve(pack)).doesNotExist();
   }
 
   @Test

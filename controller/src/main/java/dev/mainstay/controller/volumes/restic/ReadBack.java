@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -40,8 +41,9 @@ record ReadBack(S3Client bucket, String directory, Path record) {
         .removeIf(one -> !sizes.containsKey(one.getKey()) || one.getValue() > now.toEpochMilli());
     long elapsed = now.toEpochMilli() - times.values().stream().max(Long::compare).orElse(0L);
     double share = (double) elapsed / CYCLE.toMillis();
-    double budget =
-        Math.max(leastBytes, share * sizes.values().stream().mapToLong(size -> size).sum());
+    long budget =
+        Math.max(
+            leastBytes, (long) (share * sizes.values().stream().mapToDouble(size -> size).sum()));
     List<String> damaged = new ArrayList<>();
     try {
       for (String name :
@@ -55,7 +57,7 @@ record ReadBack(S3Client bucket, String directory, Path record) {
           budget -= sizes.getOrDefault(name, 0L);
         }
         // The second download rules out an error on the way.
-        if (isIntact(name) || isIntact(name)) {
+        if (Stream.of(name, name).anyMatch(this::isIntact)) {
           times.put(name, now.toEpochMilli());
         } else {
           times.remove(name);

@@ -9,6 +9,8 @@ import dev.mainstay.controller.volumes.bucket.Sha256;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +28,9 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Repository {
   /** The directory that keeps damaged objects, which restic must not see. */
   static final String QUARANTINE = "damaged/";
+
+  /** Objects that seemed lost may come back, so no data is deleted for this long after a repair. */
+  private static final int DAYS_OF_GRACE = 7;
 
   private static final Duration LONGEST_BACKUP = Duration.ofHours(12);
 
@@ -73,7 +78,7 @@ public final class Repository {
    *
    * <p>If the repository is damaged, the damaged parts are removed and {@code source} is read again
    * in full. That also heals each older snapshot whose data {@code source} still has. The others
-   * get the tag {@code repaired}.
+   * get the tag {@code repaired}, and their originals stay in {@link #QUARANTINE}.
    */
   public String save(Source source, Options options) {
     Supplier<String> outcome;
@@ -158,13 +163,13 @@ public final class Repository {
   private void remove(List<String> damaged) {
     System.err.println("repairing " + readBack.directory() + "; damaged objects: " + damaged);
     S3Client bucket = readBack.bucket();
-    for (String name : damaged) {
+    String snapshots = readBack.directory() + "snapshots/";
+    String originals = readBack.directory() + originals(LocalDate.now(ZoneOffset.UTC));
+    for (String id : bucket.list(snapshots).keySet()) {
+      bucket.read(snapshots + id).ifPresent(content -> bucket.write(originals + id, content));
       // restic cannot delete a snapshot that it cannot read.
-      if (name.startsWith("snapshots/")) {
-        bucket
-            .read(readBack.directory() + name)
-            .ifPresent(content -> bucket.write(readBack.directory() + QUARANTINE + name, content));
-        bucket.delete(readBack.directory() + name);
+      if (damaged.contains("snapshots/" + id)) {
+        bucket.delete(snapshots + id);
       }
     }
     restic.run("repair", "index", "--no-cache");
@@ -178,14 +183,33 @@ public final class Repository {
     }
   }
 
+  /** The directory that keeps the snapshots as they were before a repair on {@code day}. */
+  private static String originals(LocalDate day) {
+    return QUARANTINE + day + "/";
+  }
+
+  private boolean wasRepairedLately() {
+    LocalDate today = LocalDate.now(ZoneOffset.UTC);
+    return wasRepaired
+        || today
+            .minusDays(DAYS_OF_GRACE)
+            .datesUntil(today.plusDays(1))
+            .map(Repository::originals)
+            .anyMatch(directory -> objects.stream().anyMatch(name -> name.startsWith(directory)));
+  }
+
   /** With its option {@code --forget}, restic would not tag the snapshots that have lost data. */
   private void markIncurable() {
+    String directory = readBack.directory() + "snapshots/";
+    // An earlier repair has no say: a person may have put its original back.
+    Set<String> before = readBack.bucket().list(directory).keySet();
     restic.run("repair", "snapshots", "--no-cache");
     for (JsonNode one : snapshots()) {
       String original = one.path("original").asString("");
       if (one.path("tags").valueStream().anyMatch(tag -> tag.asString("").equals("repaired"))
-          && !original.isEmpty()) {
-        readBack.bucket().delete(readBack.directory() + "snapshots/" + original);
+          && !before.contains(one.path("id").asString(""))
+          && before.contains(original)) {
+        readBack.bucket().delete(directory + original);
       }
     }
   }
@@ -242,11 +266,12 @@ public final class Repository {
     if (ids.isEmpty()) {
       return;
     }
-    Programs.Result result =
-        restic.tryRun(
-            Stream.concat(
-                    Stream.of("forget", "--prune", "--quiet", "--retry-lock=0s"), ids.stream())
-                .toList());
+    List<String> arguments = new ArrayList<>(List.of("forget", "--quiet", "--retry-lock=0s"));
+    if (!wasRepairedLately()) {
+      arguments.add("--prune");
+    }
+    arguments.addAll(ids);
+    Programs.Result result = restic.tryRun(arguments);
     if (result.status() == ResticErrors.LOCKED) {
       System.err.println(
           readBack.directory() + " is in use, so a later backup deletes the old ones");
