@@ -93,7 +93,7 @@ final class Jobs {
   /** Whether all jobs have finished within {@code timeout}. */
   boolean await(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    for (Thread thread : threads) {
+    for (Thread thread : List.copyOf(threads)) {
       if (!thread.join(Duration.ofNanos(deadline - System.nanoTime()))) {
         return false;
       }

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backups of volumes that change, with real restic. */
 @Tag("restic")
@@ -170,6 +172,29 @@ final class ConsistentBackupsIT {
     assertThat(node.sh("grep State: /proc/" + app.pid() + "/status")).doesNotContain("stopped");
   }
 
+  /** The stand-in for containerd is down at first, and then still cannot resume. */
+  @ParameterizedTest
+  @CsvSource({"PAUSED, resume", "RUNNING, list"})
+  void theTimerTriesUntilTheContainerIsNotPaused(String listed, String lastCall)
+      throws IOException {
+    node.sh(
+        """
+        printf '#!/bin/bash\\nprintf "%%%%q " "${@:9}" > %1$s/timer' > bin/systemd-run
+        cat > bin/ctr <<'EOF'
+        #!/bin/sh
+        echo "$4" >> %1$s/pauses
+        case $(wc -l < %1$s/pauses) in 1 | 7) ;; 6) echo 'app 4711 %2$s' ;; *) exit 1 ;; esac
+        EOF
+        """
+            .formatted(node.root, listed));
+    PodPause pause = new PodPause(List.of("app"), Duration.ofMinutes(1), node.script());
+    assertThatThrownBy(() -> pause.during(_ -> {})).isInstanceOf(CopyFailure.class);
+
+    assertThat(node.sh("bash timer; cat pauses"))
+        .startsWith("pause\nresume\nresume\nlist\nresume\nlist")
+        .endsWith(lastCall);
+  }
+
   @Test
   void thePauseEndsWhenTheCopyFails() throws IOException {
     Process app = node.start("print qq(ready\\n); sleep");
@@ -220,8 +245,10 @@ final class ConsistentBackupsIT {
     }
 
     assertThat(jobs.await(Duration.ofMinutes(1))).isTrue();
-    assertThat(jobs.results().get("a/endless").last().orElseThrow().kind())
-        .isEqualTo(Backup.Kind.DUMP);
+    assertThat(jobs.results())
+        .hasEntrySatisfying(
+            "a/endless",
+            state -> assertThat(state.last()).map(Backup::kind).contains(Backup.Kind.DUMP));
     assertThat(node.sh("ls -A volumes/.backup")).isEmpty();
   }
 }
