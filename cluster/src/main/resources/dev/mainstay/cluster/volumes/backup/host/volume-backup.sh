@@ -1,6 +1,6 @@
 # Backs up the volumes of this node that are due. mainstay-volume-backup.timer runs it. It also does the steps of the agent that need
 # secrets or the container runtime.
-# Needs: metrics node volumes/backup/pause
+# Needs: metrics node volumes/backup/links volumes/backup/pause
 settings='@SETTINGS@' scheduled='@SCHEDULED@'
 state=/var/lib/mainstay/restic
 
@@ -14,8 +14,9 @@ run_java() {
   read_secrets
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
   mkdir -p $state
-  PASSWORD_BASE64=$(printf %s "${RESTIC_PASSWORD:?}" | base64 -w 0) exec nice /usr/local/lib/mainstay/java/bin/java -XX:+UseSerialGC \
-    -XX:TieredStopAtLevel=1 -Xmx256m -XX:-UsePerfData -cp '/usr/local/lib/mainstay/controller/lib/*' "dev.mainstay.controller.volumes.$1" "${@:2}"
+  PASSWORD_BASE64=$(printf %s "${RESTIC_PASSWORD:?}" | base64 -w 0) without_links nice /usr/local/lib/mainstay/java/bin/java \
+    -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx256m -XX:-UsePerfData -cp '/usr/local/lib/mainstay/controller/lib/*' \
+    "dev.mainstay.controller.volumes.$1" "${@:2}"
 }
 
 # Without a schedule, the agent only has to delete the local copies that a killed one has left.
