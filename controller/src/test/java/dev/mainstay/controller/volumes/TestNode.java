@@ -8,6 +8,7 @@ import dev.mainstay.controller.linux.Programs;
 import dev.mainstay.controller.volumes.bucket.S3Client;
 import dev.mainstay.controller.volumes.copy.CopySpace;
 import dev.mainstay.controller.volumes.copy.Flushes;
+import dev.mainstay.controller.volumes.copy.Reserve;
 import dev.mainstay.controller.volumes.restic.Repositories;
 import dev.mainstay.endpoint.S3Server;
 import java.io.IOException;
@@ -189,7 +190,7 @@ final class TestNode implements AutoCloseable {
         cluster,
         retention,
         repositories(true),
-        new CopySpace(root.resolve("state/copies"), _ -> reserve),
+        new CopySpace(root.resolve("state/copies"), _ -> new Reserve(reserve, 0)),
         new Flushes(),
         script(),
         () -> pods,

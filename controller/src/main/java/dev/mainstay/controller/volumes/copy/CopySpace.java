@@ -21,29 +21,31 @@ import java.util.stream.Stream;
 public final class CopySpace {
   private static final Duration TIMEOUT = Duration.ofHours(1);
 
-  private final Path links;
-  private final Function<Path, Integer> reserve;
-  private final Map<LocalCopies, Long> promised = new HashMap<>();
+  /** The share of a disk that a new copy leaves free in addition to the reserve. */
+  private static final double MARGIN = 0.005;
 
-  /**
-   * {@code links} gets a link to each copy, so that none is forgotten after a crash. {@code
-   * reserve} is the percentage that must stay free on the disk of a directory.
-   */
-  public CopySpace(Path links, Function<Path, Integer> reserve) {
-    this.links = links;
-    this.reserve = reserve;
+  /** With less than this share, a copy is deleted. */
+  private static final double LAST_MARGIN = 0.002;
+
+  private final Path links;
+  private final Function<Path, Reserve> reserve;
+  private final Map<LocalCopies, Usage> promised = new HashMap<>();
+
+  private record Usage(long bytes, long inodes) {
+    static final Usage NONE = new Usage(0, 0);
+
+    Usage plus(Usage other) {
+      return new Usage(bytes + other.bytes, inodes + other.inodes);
+    }
   }
 
   /**
-   * A copy must not make the kubelet evict pods, which it does below 15%, or make the node give up
-   * the directories of deleted claims, which it does below 18% and 10%.
+   * {@code links} gets a link to each copy, so that none is forgotten after a crash. {@code
+   * reserve} gets the directory that contains a volume.
    */
-  public static int reserveOfNode(Path directory) {
-    Optional<Long> device = Stat.of(directory).map(Stat::device);
-    return Stream.of("/var/lib/kubelet/.", "/var/lib/containerd/.")
-            .anyMatch(system -> Stat.of(Path.of(system)).map(Stat::device).equals(device))
-        ? 20
-        : 12;
+  public CopySpace(Path links, Function<Path, Reserve> reserve) {
+    this.links = links;
+    this.reserve = reserve;
   }
 
   /** The names of the copies that exist, including those that a killed agent has left. */
@@ -82,30 +84,31 @@ public final class CopySpace {
 
   /** Returns when {@code copies} fit. It waits for other copies to go only if that can help. */
   void admit(LocalCopies owner, List<LocalCopy> copies) {
-    long bytes =
+    Usage own =
         copies.stream()
-            .filter(copy -> !copy.clones())
-            .mapToLong(copy -> usage(copy.source(), "-B1"))
-            .sum();
-    long inodes = copies.stream().mapToLong(copy -> usage(copy.source(), "--inodes")).sum();
+            .map(copy ->
+                new Usage(
+                    copy.clones() ? 0 : usage(copy.source(), "-B1"),
+                    usage(copy.source(), "--inodes")))
+            .reduce(Usage.NONE, Usage::plus);
     synchronized (this) {
       while (true) {
-        long others = promised.values().stream().mapToLong(one -> one).sum();
+        Usage all = promised.values().stream().reduce(own, Usage::plus);
         Optional<String> shortage =
             copies.stream()
-                .flatMap(copy ->
-                    shortage(copy.source().resolveSibling("."), bytes + others, inodes).stream())
+                .flatMap(copy -> shortage(copy.source(), all, MARGIN).stream())
                 .findFirst();
         if (shortage.isEmpty()) {
-          promised.put(owner, bytes);
+          promised.put(owner, own);
           return;
         }
         if (promised.isEmpty()
             || copies.stream()
-                .anyMatch(copy -> bytes > copy.source().toFile().getTotalSpace() / 2)) {
+                .anyMatch(copy -> own.bytes() > copy.source().toFile().getTotalSpace() / 2)) {
           throw new CopyFailure(
               Obstacle.SPACE,
-              "a local copy needs " + (bytes >> 20) + " MiB, and " + shortage.get());
+              "a local copy needs %d MiB and %d inodes, and %s"
+                  .formatted(own.bytes() >> 20, own.inodes(), shortage.get()));
         }
         try {
           wait();
@@ -119,7 +122,7 @@ public final class CopySpace {
 
   /** The copies of {@code owner} have taken their space. */
   synchronized void fulfill(LocalCopies owner) {
-    promised.put(owner, 0L);
+    promised.put(owner, Usage.NONE);
     notifyAll();
   }
 
@@ -130,12 +133,11 @@ public final class CopySpace {
 
   /** Whether the disk of {@code source} has become too full to keep a copy. */
   boolean isExhausted(Path source) {
-    Path parent = source.resolveSibling(".");
-    return parent.toFile().getUsableSpace() * 100
-        < parent.toFile().getTotalSpace() * (reserve.apply(parent) - 1);
+    return shortage(source, Usage.NONE, LAST_MARGIN).isPresent();
   }
 
-  private Optional<String> shortage(Path parent, long bytes, long inodes) {
+  private Optional<String> shortage(Path source, Usage needed, double margin) {
+    Path parent = source.resolveSibling(".");
     long[] disk =
         Stream.of(
                 Programs.output(
@@ -144,16 +146,19 @@ public final class CopySpace {
                     .split(" ", -1))
             .mapToLong(Long::parseLong)
             .toArray();
-    int percent = reserve.apply(parent);
-    long room = (disk[0] - disk[1] * percent / 100) * disk[2];
-    if (room < bytes) {
+    Reserve percent = reserve.apply(parent);
+    long bytes = (long) (disk[0] - disk[1] * (percent.space() / 100.0 + margin)) * disk[2];
+    if (bytes < needed.bytes()) {
       return Optional.of(
           "the disk has %d MiB beyond the %d%% that must stay free"
-              .formatted(Math.max(0, room) >> 20, percent));
+              .formatted(Math.max(0, bytes) >> 20, percent.space()));
     }
+    long inodes = (long) (disk[3] - disk[4] * (percent.inodes() / 100.0 + margin));
     // Some file systems have no limit, and report 0.
-    return Optional.of("the disk has too few free inodes")
-        .filter(_ -> disk[4] > 0 && disk[3] - inodes < disk[4] * 12 / 100);
+    return Optional.of(
+            "the disk has %d inodes beyond the %d%% that must stay free"
+                .formatted(Math.max(0, inodes), percent.inodes()))
+        .filter(_ -> disk[4] > 0 && inodes < needed.inodes());
   }
 
   /** du also fails if a file vanishes, but then it still prints the sum. */

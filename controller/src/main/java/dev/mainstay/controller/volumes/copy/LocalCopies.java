@@ -22,6 +22,9 @@ public final class LocalCopies implements AutoCloseable {
   /** After a longer pass, so much may have changed that another one shortens the pause. */
   private static final Duration SHORT_PASS = Duration.ofSeconds(10);
 
+  /** The same with reflinks, where another pass costs little. */
+  private static final Duration SHORT_CLONE = Duration.ofMillis(500);
+
   private static final int MOST_PASSES = 3;
 
   private final CopySpace space;
@@ -82,6 +85,8 @@ public final class LocalCopies implements AutoCloseable {
   private Instant prepare(Instant settled) {
     Instant since = settled;
     Instant next = settled;
+    Duration shortPass =
+        copies.values().stream().allMatch(LocalCopy::clones) ? SHORT_CLONE : SHORT_PASS;
     for (int pass = 1; ; pass++) {
       long start = System.nanoTime();
       for (LocalCopy copy : copies.values()) {
@@ -89,7 +94,7 @@ public final class LocalCopies implements AutoCloseable {
       }
       space.fulfill(this);
       since = next;
-      if (pass == MOST_PASSES || System.nanoTime() - start < SHORT_PASS.toNanos()) {
+      if (pass == MOST_PASSES || System.nanoTime() - start < shortPass.toNanos()) {
         return since;
       }
       next =
@@ -114,7 +119,7 @@ public final class LocalCopies implements AutoCloseable {
 
   private void guard() {
     try {
-      while (!closed.await(200, TimeUnit.MILLISECONDS)) {
+      while (!closed.await(500, TimeUnit.MILLISECONDS)) {
         if (sources.values().stream().anyMatch(space::isExhausted)) {
           isExhausted = true;
           sources.keySet().forEach(space::delete);

@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  * keeps the change times of its files, so its inode is compared. {@code cp} copies plain files,
  * because it can clone them. {@code tar} copies the rest, because it keeps hard links and can copy
  * a directory without its content.
+ *
+ * <p>A running pod can replace a directory by a link to the host's files at any moment. The agent
+ * therefore runs under {@code without_links}, where the kernel follows no link in a volume.
  */
 final class LocalCopy {
   private static final long LARGE = 1 << 20;
@@ -181,7 +184,11 @@ final class LocalCopy {
 
     private void patch(Path path) {
       try {
-        PatchFile.patch(source.resolve(path), copy.resolve(path), check);
+        if (clones) {
+          PatchFile.reclone(source.resolve(path), copy.resolve(path), check);
+        } else {
+          PatchFile.patch(source.resolve(path), copy.resolve(path), check);
+        }
       } catch (IOException failed) {
         // With the attributes of its source, a half-patched file would look finished.
         if (isLast || !(failed instanceof NoSuchFileException)) {
@@ -208,16 +215,16 @@ final class LocalCopy {
         return false;
       }
       boolean isLarge = stat.isPlainFile() && stat.size() >= LARGE;
-      if (isLarge && !clones && old.filter(Stat::isPlainFile).isPresent()) {
+      boolean hasCopy = old.filter(Stat::isPlainFile).isPresent();
+      if (!isLarge || !hasCopy) {
+        discard(path, old);
+      }
+      if (isLarge && (hasCopy || clones)) {
         patches.add(path);
         add(patched, path);
-        return false;
+        return !hasCopy;
       }
-      discard(path, old);
-      // An early clone of a busy file would only fragment it, and make the last one slower.
-      if (isLast || !clones || !isLarge || stat.changed().isBefore(since.minusSeconds(60))) {
-        add(stat.isPlainFile() ? files : others, path);
-      }
+      add(stat.isPlainFile() ? files : others, path);
       return true;
     }
 

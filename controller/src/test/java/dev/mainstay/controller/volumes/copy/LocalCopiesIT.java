@@ -61,7 +61,7 @@ class LocalCopiesIT {
   void theLastPassCopiesWhatHasChanged(String change) throws IOException {
     Path volume = Files.createDirectory(directory.resolve("volume"));
     sh(volume, FILES);
-    CopySpace space = new CopySpace(directory.resolve("links"), _ -> 0);
+    CopySpace space = new CopySpace(directory.resolve("links"), _ -> new Reserve(0, 0));
     try (LocalCopies copies = new LocalCopies(space, Map.of("claim", volume))) {
       // Whatever is younger than the flush is copied again anyway.
       sh(volume, "sleep 0.05");

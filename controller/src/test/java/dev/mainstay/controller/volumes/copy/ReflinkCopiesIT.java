@@ -9,12 +9,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The same on XFS, where a copy shares its blocks with the volume. */
+/**
+ * The same on XFS, where a copy shares its blocks with the volume. As for the agent, no link is
+ * followed.
+ */
 @Tag("xfs")
 final class ReflinkCopiesIT extends LocalCopiesIT {
   @BeforeEach
   void mount() {
-    sh(directory, "truncate -s 320M disk; mkfs.xfs -q disk; mount -o loop disk .");
+    sh(directory, "truncate -s 320M disk; mkfs.xfs -q disk; mount -o loop,nosymfollow disk .");
   }
 
   @AfterEach
@@ -26,7 +29,7 @@ final class ReflinkCopiesIT extends LocalCopiesIT {
   void aVolumeThatFillsMostOfItsDiskGetsACopy() {
     sh(directory, "mkdir volume; head -c 160M /dev/zero > volume/data");
     Path volume = directory.resolve("volume");
-    CopySpace space = new CopySpace(directory.resolve("links"), _ -> 12);
+    CopySpace space = new CopySpace(directory.resolve("links"), _ -> new Reserve(15, 5));
 
     try (LocalCopies copies = new LocalCopies(space, Map.of("claim", volume))) {
       copies.create(Flushes.flush(volume), work -> work.accept(() -> {}));
