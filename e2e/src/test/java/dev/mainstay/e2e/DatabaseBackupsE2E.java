@@ -192,7 +192,8 @@ final class DatabaseBackupsE2E {
     backUp(1, List.of(SQLITE.claim()));
     try (Stream<Path> objects =
         Files.walk(directory.resolve("s3/backups/volumes/" + SQLITE.claim()))) {
-      Path pack = objects.max(Comparator.comparing(file -> file.toFile().length())).orElseThrow();
+      Path pack =
+          objects.max(Comparator.comparingLong(file -> file.toFile().length())).orElseThrow();
       byte[] bytes = Files.readAllBytes(pack);
       bytes[bytes.length / 2] ^= 1;
       Files.write(pack, bytes);

@@ -8,6 +8,7 @@ import dev.mainstay.controller.http.NodeClient;
 import dev.mainstay.controller.linux.Programs;
 import dev.mainstay.controller.volumes.copy.CopySpace;
 import dev.mainstay.controller.volumes.copy.Flushes;
+import dev.mainstay.controller.volumes.copy.Reserve;
 import dev.mainstay.controller.volumes.restic.Repositories;
 import java.io.IOException;
 import java.net.URI;
@@ -17,10 +18,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -55,9 +54,6 @@ public final class BackupAgent {
   private final Jobs jobs;
   private List<Task> tasks = List.of();
 
-  /** The claims in the Node's annotation that have left this node, or get no more backups. */
-  private Set<String> departed = Set.of();
-
   private Map<String, BackupState> reported = Map.of();
 
   private BackupAgent(AgentSettings settings, List<String> claims) throws IOException {
@@ -79,7 +75,7 @@ public final class BackupAgent {
                     : UUID.randomUUID().toString(),
                 settings.retention(),
                 Repositories.ofNode(Files.createDirectories(STATE)),
-                new CopySpace(STATE.resolve("copies"), CopySpace::reserveOfNode),
+                new CopySpace(STATE.resolve("copies"), parent -> Reserve.of(Path.of("/"), parent)),
                 new Flushes(),
                 SCRIPT,
                 this::pods,
@@ -132,15 +128,28 @@ public final class BackupAgent {
 
   private void startDue() {
     jobs.deleteLeftovers();
-    JsonNode node = node();
-    tasks = tasks(node);
-    Set<String> gone = new HashSet<>(states(node).keySet());
-    tasks.forEach(task -> gone.remove(task.volume().claim()));
-    departed = gone;
+    locks.with(List.of("report"), this::findTasks);
     if (tasks.stream().anyMatch(this::isDue)) {
       Task.group(tasks, pods()).stream()
           .filter(group -> group.stream().anyMatch(this::isDue))
           .forEach(group -> jobs.start(group, !claims.isEmpty()));
+    }
+  }
+
+  /** Also reports the new claims, because their first backup may take hours. */
+  private void findTasks() {
+    JsonNode node = node();
+    List<Task> all = tasks(node);
+    tasks = all.stream().filter(task -> task.options().hasBackups()).toList();
+    Map<String, BackupState> states = new TreeMap<>();
+    all.forEach(task -> states.put(task.volume().claim(), task.before()));
+    try {
+      if (!states.equals(states(node))) {
+        api.annotate(nodePath, BackupState.ANNOTATION, BackupState.text(states));
+      }
+    } catch (ApiException readOnly) {
+      // Backups matter most while etcd is full.
+      System.err.println(readOnly.getMessage());
     }
   }
 
@@ -177,8 +186,10 @@ public final class BackupAgent {
                   .formatted(volume.namespace(), volume.claimName()))
           .filter(volume::belongsTo)
           .map(claim -> new ClaimOptions(claim, storageClass))
-          .filter(ClaimOptions::hasBackups)
-          .ifPresent(options -> found.add(new Task(volume, options, BackupState.of(volume, node))));
+          .ifPresent(options ->
+              found.add(
+                  new Task(
+                      volume, options, BackupState.of(volume, node).seen(options, Instant.now()))));
     }
     return found;
   }
@@ -205,13 +216,17 @@ public final class BackupAgent {
   /** While the API is down, no volume moves. */
   private boolean isCurrent(LocalVolume volume) {
     try {
+      List<LocalVolume> found = new ArrayList<>();
+      // A node may get a single volume only while one of its pods uses it.
+      api.list(
+          "/api/v1/persistentvolumes?fieldSelector=metadata.name%3D" + volume.name(),
+          object -> found.add(new LocalVolume(object)));
       return Files.isDirectory(Path.of(volume.path()))
-          && api.find("/api/v1/persistentvolumes/" + volume.name())
-              .map(LocalVolume::new)
-              .filter(now -> now.path().equals(volume.path()) && now.node().equals(volume.node()))
-              .isPresent();
+          && found.stream()
+              .anyMatch(
+                  now -> now.path().equals(volume.path()) && now.node().equals(volume.node()));
     } catch (ApiException unknown) {
-      return true;
+      return Files.isDirectory(Path.of(volume.path()));
     }
   }
 
@@ -223,7 +238,6 @@ public final class BackupAgent {
         () -> {
           Map<String, BackupState> before = states(node());
           Map<String, BackupState> states = new TreeMap<>(before);
-          states.keySet().removeAll(departed);
           results.forEach((claim, state) -> {
             if (!state.equals(reported.get(claim))) {
               states.put(claim, state);

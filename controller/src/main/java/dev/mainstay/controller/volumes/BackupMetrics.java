@@ -20,12 +20,19 @@ public final class BackupMetrics {
     Map<String, Long> good = new TreeMap<>();
     Map<String, Long> overdue = new TreeMap<>();
     states.forEach((claim, state) -> {
+      if (state.wasOff()) {
+        return;
+      }
       ok.put(claim, state.error().isEmpty() ? 1L : 0L);
       state.lastGood().ifPresent(time -> good.put(claim, time.getEpochSecond()));
       if (everySeconds > 0) {
         overdue.put(
             claim,
-            state.lastGood().orElseGet(() -> firstSeen.apply(claim)).getEpochSecond()
+            state
+                    .lastGood()
+                    .or(() -> state.since().map(Instant::ofEpochSecond))
+                    .orElseGet(() -> firstSeen.apply(claim))
+                    .getEpochSecond()
                 + 2 * everySeconds);
       }
     });

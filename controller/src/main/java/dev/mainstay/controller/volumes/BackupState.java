@@ -1,5 +1,6 @@
 package dev.mainstay.controller.volumes;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.volumes.copy.Obstacle;
@@ -18,13 +19,16 @@ import tools.jackson.databind.JsonNode;
  * @param error why the last attempt failed; empty if it succeeded
  * @param obstacle present if that attempt has saved only a live backup
  * @param findings what else the backups have shown
+ * @param since until the first backup: when the node first saw that the volume needs one, in
+ *     seconds since the epoch; 0 if it last saw that its backups were off
  */
 public record BackupState(
     String path,
     Optional<Backup> last,
     String error,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Obstacle> obstacle,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Findings> findings) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Findings> findings,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Long> since) {
   public static final String ANNOTATION = "mainstay.dev/volume-backups";
 
   private record States(Map<String, BackupState> volumes) {}
@@ -56,9 +60,20 @@ public record BackupState(
     this(path, last, error, Optional.empty(), Optional.empty());
   }
 
+  public BackupState(
+      String path,
+      Optional<Backup> last,
+      String error,
+      Optional<Obstacle> obstacle,
+      Optional<Findings> findings) {
+    this(path, last, error, obstacle, findings, Optional.empty());
+  }
+
   public BackupState {
     obstacle = Objects.requireNonNullElse(obstacle, Optional.empty());
     findings = Objects.requireNonNullElse(findings, Optional.empty());
+    since =
+        Objects.requireNonNullElse(since, Optional.<Long>empty()).filter(time -> time >>> 36 == 0);
     path = Objects.requireNonNullElse(path, "");
     last = Objects.requireNonNullElse(last, Optional.empty());
     String line = Objects.requireNonNullElse(error, "").replaceAll("[\\p{Cc} ]+", " ").strip();
@@ -67,7 +82,29 @@ public record BackupState(
 
   /** This state after an attempt that has saved nothing. */
   BackupState failed(String why) {
-    return new BackupState(path, last, why, Optional.empty(), findings);
+    return new BackupState(path, last, why, Optional.empty(), findings, since);
+  }
+
+  /** This state after the node has read the claim's options. */
+  public BackupState seen(ClaimOptions options, Instant now) {
+    if (!options.hasBackups()) {
+      return new BackupState(
+          path, Optional.empty(), "", Optional.empty(), Optional.empty(), Optional.of(0L));
+    }
+    return wasOff() || isUnreported()
+        ? new BackupState(path, last, error, obstacle, findings, Optional.of(now.getEpochSecond()))
+        : this;
+  }
+
+  /** Whether the node last saw that the claim gets no backups. */
+  public boolean wasOff() {
+    return since.equals(Optional.of(0L));
+  }
+
+  /** Whether the node has reported nothing about the volume. */
+  @JsonIgnore
+  public boolean isUnreported() {
+    return since.isEmpty() && last.isEmpty() && error.isEmpty();
   }
 
   /** When the last backup started that is what its claim asks for. */

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.volumes.backup;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.volumes.LossPolicy;
 import dev.mainstay.cluster.volumes.Sizes;
@@ -23,11 +24,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
-/** Judges the backups of volumes. It queries nothing. */
-public record BackupHealth(VolumeContext context) {
+/**
+ * Mutable: judges the backups of volumes. It queries only for one that its node has not reported.
+ */
+public final class BackupHealth {
   /** How long the status mentions a repair. */
   private static final Duration REPAIR_NOTICE = Duration.ofDays(3);
+
+  /** The add-on has this object only while the cluster file has backups. */
+  private static final ApiRequest PERMISSION =
+      ApiRequest.listMetadata("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings")
+          .with("fieldSelector", "metadata.name=mainstay:volume-backups");
+
+  private final VolumeContext context;
+  private @Nullable Instant turnedOn;
+
+  public BackupHealth(VolumeContext context) {
+    this.context = context;
+  }
 
   /** The problems of the backups of {@code volume}, and of a policy that depends on them. */
   public List<Problem> problems(Volume volume) {
@@ -50,15 +67,13 @@ public record BackupHealth(VolumeContext context) {
 
   /** Whether it has had no good backup for two intervals. */
   public boolean isOverdue(Volume volume) {
-    Instant good =
-        volume
-            .backups()
-            .lastGood()
-            .or(() -> volume.lastBackup().map(Backup::started))
-            .orElseGet(() -> created(volume));
+    Optional<Instant> good =
+        volume.backups().lastGood().or(() -> volume.lastBackup().map(Backup::started));
     return schedule(volume)
-        .filter(every ->
-            Duration.between(good, context.now()).abs().compareTo(every.multipliedBy(2)) > 0)
+        .map(every -> every.multipliedBy(2))
+        .filter(limit ->
+            good.map(time -> Duration.between(time, context.now()).abs().compareTo(limit) > 0)
+                .orElseGet(() -> hasWaited(volume, limit)))
         .filter(_ -> hasHadTime(volume))
         .isPresent();
   }
@@ -76,13 +91,34 @@ public record BackupHealth(VolumeContext context) {
   /** A new, moved or restored volume gets time for its first backup. */
   private boolean hasHadTime(Volume volume) {
     return schedule(volume)
-        .map(every -> created(volume).plus(BackupFiles.tick(every).multipliedBy(4)))
-        .filter(context.now()::isAfter)
+        .filter(every -> hasWaited(volume, BackupFiles.tick(every).multipliedBy(4)))
         .isPresent();
   }
 
-  private static Instant created(Volume volume) {
-    return Instant.parse(Fields.text(volume.local().object(), "/metadata/creationTimestamp"));
+  /** Whether its node could have backed up this directory more than {@code time} ago. */
+  private boolean hasWaited(Volume volume, Duration time) {
+    Instant limit = context.now().minus(time);
+    BackupState state = volume.backups();
+    return created(volume.local().object()).isBefore(limit)
+        && !state.wasOff()
+        && state.since().map(Instant::ofEpochSecond).orElse(Instant.EPOCH).isBefore(limit)
+        && (!state.isUnreported() || turnedOn().isBefore(limit));
+  }
+
+  private Instant turnedOn() {
+    if (turnedOn == null) {
+      // Without that permission, no node can make backups.
+      turnedOn =
+          context.lists().items(PERMISSION).stream()
+              .map(BackupHealth::created)
+              .findFirst()
+              .orElse(Instant.EPOCH);
+    }
+    return turnedOn;
+  }
+
+  private static Instant created(JsonNode object) {
+    return Instant.parse(Fields.text(object, "/metadata/creationTimestamp"));
   }
 
   private Optional<Problem> ofBackups(Volume volume) {

@@ -10,7 +10,9 @@ import dev.mainstay.cluster.volumes.ClusterVolumes;
 import dev.mainstay.cluster.volumes.VolumeContext;
 import dev.mainstay.cluster.volumes.VolumeObjects;
 import dev.mainstay.controller.volumes.Backup;
+import dev.mainstay.controller.volumes.BackupMetrics;
 import dev.mainstay.controller.volumes.BackupState;
+import dev.mainstay.controller.volumes.ClaimOptions;
 import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.controller.volumes.copy.Obstacle;
 import dev.mainstay.model.ClusterFile;
@@ -56,13 +58,21 @@ final class VolumeHealthTest {
   }
 
   private static List<Problem> problems(String annotations, BackupState state, int minutes) {
+    return problems(annotations, state, CREATED, minutes);
+  }
+
+  private static List<Problem> problems(
+      String annotations, BackupState state, Instant turnedOn, int minutes) {
+    FakeHosts hosts = new FakeHosts();
+    hosts.api.list(
+        ".*/clusterrolebindings", "{\"metadata\": {\"creationTimestamp\": \"" + turnedOn + "\"}}");
     ObjectNode node = VolumeObjects.node("w1", "", "");
     node.withObject("/metadata/annotations")
         .put(BackupState.ANNOTATION, BackupState.text(Map.of("shop/data", state)));
     VolumeContext context =
         VolumeContext.of(
             SPEC,
-            new RemoteScripts(new FakeHosts()),
+            new RemoteScripts(hosts),
             Clock.fixed(CREATED.plusSeconds(60L * minutes), ZoneOffset.UTC));
     return new VolumeHealth(context)
         .problems(
@@ -82,6 +92,34 @@ final class VolumeHealthTest {
     assertThat(codes("", "", "", 60)).containsExactly("volume-backup-old");
     assertThat(codes("", "LIVE", "the bucket is full", 1)).containsExactly("volume-backup-failed");
     assertThat(codes("mainstay.dev/backup: 'off'", "", "", 600)).isEmpty();
+  }
+
+  @Test
+  void anOldVolumeGetsTwoIntervalsAfterBackupsAreTurnedOn() {
+    BackupState unreported = new BackupState("/data/a", Optional.empty(), "");
+    Instant turnedOn = CREATED.plusSeconds(60 * 1000);
+
+    assertThat(problems("", unreported, turnedOn, 1001)).isEmpty();
+    assertThat(problems("", unreported, turnedOn, 1119))
+        .singleElement()
+        .matches(problem -> !problem.isError());
+    assertThat(problems("", unreported, turnedOn, 1121)).singleElement().matches(Problem::isError);
+  }
+
+  @Test
+  void anOldVolumeGetsTwoIntervalsAfterItsClaimNoLongerOptsOut() {
+    ClaimOptions off = new ClaimOptions(claim("mainstay.dev/backup: 'off'"), claim(""));
+    ClaimOptions on = new ClaimOptions(claim(""), claim(""));
+    BackupState before = new BackupState("/data/a", Optional.empty(), "").seen(off, CREATED);
+    BackupState after =
+        before.seen(on, CREATED.plusSeconds(60 * 1000)).seen(on, CREATED.plusSeconds(60 * 1100));
+
+    assertThat(problems("", before, 999)).isEmpty();
+    assertThat(problems("", after, 1119)).singleElement().matches(problem -> !problem.isError());
+    assertThat(problems("", after, 1121)).singleElement().matches(Problem::isError);
+    assertThat(BackupMetrics.text(Map.of("a/off", before, "a/on", after), _ -> CREATED, 3600))
+        .contains("overdue_seconds{claim=\"a/on\"} " + (CREATED.getEpochSecond() + 60 * 1120))
+        .doesNotContain("a/off");
   }
 
   private static Optional<Backup> backup(String digit, int minutes, long bytes, Backup.Kind kind) {
