@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -43,20 +42,7 @@ final class DataLossE2E {
 
   @BeforeAll
   static void create() throws IOException, InterruptedException {
-    CLUSTER.down();
-    Program.Result up =
-        new Program(Map.of())
-            .run(
-                CLUSTER.with(
-                    "playground",
-                    "up",
-                    "--provider",
-                    "--masters",
-                    "1",
-                    "--workers",
-                    "1",
-                    "--hosts-only"));
-    assertThat(up.exit()).as(up.toString()).isZero();
+    CLUSTER.upWithProvider(1, 1);
     manifests =
         Files.writeString(
             directory.resolve("shop.yaml"),

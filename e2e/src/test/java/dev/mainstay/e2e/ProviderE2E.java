@@ -37,20 +37,7 @@ final class ProviderE2E {
 
   @BeforeAll
   static void create() throws IOException {
-    CLUSTER.down();
-    Program.Result up =
-        new Program(Map.of())
-            .run(
-                CLUSTER.with(
-                    "playground",
-                    "up",
-                    "--provider",
-                    "--masters",
-                    "1",
-                    "--workers",
-                    "0",
-                    "--hosts-only"));
-    assertThat(up.exit()).as(up.toString()).isZero();
+    CLUSTER.upWithProvider(1, 0);
     CLUSTER.playground.add(Role.WORKER, LISTED, HostOptions.DEFAULT);
     CLUSTER.set("workers", "{" + CLUSTER.playground.line(LISTED) + "}");
     assertThat(CLUSTER.mainstay("plan").toString())

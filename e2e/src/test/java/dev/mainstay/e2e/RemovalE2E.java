@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,20 +25,7 @@ final class RemovalE2E {
 
   @BeforeAll
   static void create() throws IOException {
-    CLUSTER.down();
-    Program.Result up =
-        new Program(Map.of())
-            .run(
-                CLUSTER.with(
-                    "playground",
-                    "up",
-                    "--provider",
-                    "--masters",
-                    "1",
-                    "--workers",
-                    "2",
-                    "--hosts-only"));
-    assertThat(up.exit()).as(up.toString()).isZero();
+    CLUSTER.upWithProvider(1, 2);
     CLUSTER.set("etcd", "{backup: {keep: 2}}");
     CLUSTER.succeeds("apply", "--yes");
   }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,20 +27,7 @@ final class ServerLoginsE2E {
 
   @BeforeAll
   static void create() throws IOException {
-    CLUSTER.down();
-    Program.Result up =
-        new Program(Map.of())
-            .run(
-                CLUSTER.with(
-                    "playground",
-                    "up",
-                    "--provider",
-                    "--masters",
-                    "1",
-                    "--workers",
-                    "0",
-                    "--hosts-only"));
-    assertThat(up.exit()).as(up.toString()).isZero();
+    CLUSTER.upWithProvider(1, 0);
     for (String owner : List.of("alice", "ci", "bob", "guest")) {
       Program.local("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", owner, "-f", file(owner));
     }

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -34,20 +33,7 @@ final class VolumeBackupsE2E {
 
   @BeforeAll
   static void create() throws IOException, InterruptedException {
-    CLUSTER.down();
-    Program.Result up =
-        new Program(Map.of())
-            .run(
-                CLUSTER.with(
-                    "playground",
-                    "up",
-                    "--provider",
-                    "--masters",
-                    "1",
-                    "--workers",
-                    "2",
-                    "--hosts-only"));
-    assertThat(up.exit()).as(up.toString()).isZero();
+    CLUSTER.upWithProvider(1, 2);
     CLUSTER.succeeds("apply", "--yes", "--only", "servers/create");
     bucket = new BackupBucket(CLUSTER, directory, Duration.ofMinutes(5));
     Files.writeString(

@@ -29,20 +29,7 @@ final class VolumeDisksE2E {
 
   @BeforeAll
   static void create() throws IOException, InterruptedException {
-    CLUSTER.down();
-    Program.Result up =
-        new Program(Map.of())
-            .run(
-                CLUSTER.with(
-                    "playground",
-                    "up",
-                    "--provider",
-                    "--masters",
-                    "1",
-                    "--workers",
-                    "2",
-                    "--hosts-only"));
-    assertThat(up.exit()).as(up.toString()).isZero();
+    CLUSTER.upWithProvider(1, 2);
     CLUSTER.set("addons", "{local-storage: {}}");
     CLUSTER.succeeds("apply", "--yes");
     bucket = new BackupBucket(CLUSTER, directory, Duration.ofMinutes(5));

@@ -27,20 +27,7 @@ final class VolumeLossE2E {
    */
   @Test
   void autopilotRebuildsThePrimaryOfCloudNativePgTwiceInARow() throws IOException {
-    CLUSTER.down();
-    Program.Result up =
-        new Program(Map.of())
-            .run(
-                CLUSTER.with(
-                    "playground",
-                    "up",
-                    "--provider",
-                    "--masters",
-                    "3",
-                    "--workers",
-                    "3",
-                    "--hosts-only"));
-    assertThat(up.exit()).as(up.toString()).isZero();
+    CLUSTER.upWithProvider(3, 3);
     CloudNativePg database = new CloudNativePg(CLUSTER);
     CLUSTER.set(
         "addons",
