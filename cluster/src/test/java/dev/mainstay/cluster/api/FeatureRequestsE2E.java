@@ -279,7 +279,7 @@ final class FeatureRequestsE2E {
         .map(Loss::what)
         .containsExactly(
             "the local volume default/data",
-            "the hostPath volume unpinned",
+            "the hostPath volume default/path",
             "a Rook OSD",
             "Longhorn replicas");
     assertThat(data.tiedPods(node)).containsExactly("default/db");
