@@ -343,21 +343,22 @@ public record Transfer(
           case UNDO -> "volumes undo " + claim;
           case RECOVERY, DISCARD, FOLLOW -> "apply";
         };
-    return new Problem(
-        stage == Stage.SWITCHING && claims().stream().anyMatch(lacksVolume)
-            ? Problem.Severity.ERROR
-            : Problem.Severity.WARNING,
-        VolumeError.VOLUME_TRANSFER_UNFINISHED,
-        ClaimName.join(claims()),
-        "its "
-            + noun()
-            + " is unfinished"
-            + (stage == Stage.SWITCHING ? ", so its pods may be unable to start" : ""),
-        kind == Kind.UNDO || kind == Kind.FOLLOW
-            ? Message.of("Unless that run is still active, run %s to finish it.", mainstay(resume))
-            : Message.of(
-                "Unless that run is still active, run %s to finish it, or %s to go back.",
-                mainstay(resume), mainstay("volumes undo " + claim)));
+    Problem problem =
+        Problem.error(
+            VolumeError.VOLUME_TRANSFER_UNFINISHED,
+            ClaimName.join(claims()),
+            "its "
+                + noun()
+                + " is unfinished"
+                + (stage == Stage.SWITCHING ? ", so its pods may be unable to start" : ""),
+            kind == Kind.UNDO || kind == Kind.FOLLOW
+                ? Message.of(
+                    "Unless that run is still active, run %s to finish it.", mainstay(resume))
+                : Message.of(
+                    "Unless that run is still active, run %s to finish it, or %s to go back.",
+                    mainstay(resume), mainstay("volumes undo " + claim)));
+    boolean blocksPods = stage == Stage.SWITCHING && claims().stream().anyMatch(lacksVolume);
+    return blocksPods ? problem : problem.asWarning();
   }
 
   private String noun() {
