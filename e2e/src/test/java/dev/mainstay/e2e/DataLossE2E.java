@@ -42,7 +42,8 @@ final class DataLossE2E {
 
   @BeforeAll
   static void create() throws IOException, InterruptedException {
-    CLUSTER.upWithProvider(1, 1);
+    // An only worker would be rebooted without a drain.
+    CLUSTER.upWithProvider(1, 2);
     manifests =
         Files.writeString(
             directory.resolve("shop.yaml"),
@@ -119,7 +120,7 @@ final class DataLossE2E {
   void aDrainDoesNotCompleteTheDeletionOfAClaim() {
     assertThat(CLUSTER.status().findValuesAsString("code")).contains("claim-terminating");
 
-    assertThat(fails(6, "apply", "--yes", "--reboot", "w1"))
+    assertThat(fails(6, "apply", "--yes", "--reboot", OWNED.node()))
         .contains("the deleted claim " + OWNED.claim());
     OWNED.run("test -s log");
 
@@ -134,7 +135,7 @@ final class DataLossE2E {
   void destroyDeletesNothingThatIsNotSaved() {
     assertThat(fails(6, "destroy", "--yes", "--backup"))
         .contains("the local volume " + APP.claim(), "the CA keys");
-    assertThat(CLUSTER.playground.hosts()).hasSize(2);
+    assertThat(CLUSTER.playground.hosts()).hasSize(3);
   }
 
   @Test
@@ -152,13 +153,14 @@ final class DataLossE2E {
   @Test
   @Order(6)
   void theVolumeOfAServerThatIsOffNeedsMoreThanItsName() {
-    CLUSTER.playground.stop(new NodeName("w1"));
+    String node = APP.node();
+    CLUSTER.playground.stop(new NodeName(node));
     try {
-      assertThat(fails(6, "apply", "--yes", "--replace", "w1"))
+      assertThat(fails(6, "apply", "--yes", "--replace", node))
           .contains("the local volume " + APP.claim(), "loss-not-accepted");
-      assertThat(CLUSTER.playground.hosts()).hasSize(2);
+      assertThat(CLUSTER.playground.hosts()).hasSize(3);
     } finally {
-      CLUSTER.playground.start(new NodeName("w1"));
+      CLUSTER.playground.start(new NodeName(node));
     }
     APP.awaitReady();
   }
@@ -168,13 +170,14 @@ final class DataLossE2E {
   void aFailedLastBackupKeepsTheClusterAndRestartsItsPods() {
     assertThat(fails(6, "destroy", "--yes", "--no-backup"))
         .contains("the local volume " + APP.claim());
-    CLUSTER.on("w1", "mv /etc/mainstay/volume-backup.sh /root");
+    String node = APP.node();
+    CLUSTER.on(node, "mv /etc/mainstay/volume-backup.sh /root");
     try {
       assertThat(fails(1, "destroy", "--yes")).contains("no server was deleted", APP.claim());
     } finally {
-      CLUSTER.on("w1", "mv /root/volume-backup.sh /etc/mainstay");
+      CLUSTER.on(node, "mv /root/volume-backup.sh /etc/mainstay");
     }
-    assertThat(CLUSTER.playground.hosts()).hasSize(2);
+    assertThat(CLUSTER.playground.hosts()).hasSize(3);
     APP.awaitReady();
   }
 

@@ -68,11 +68,18 @@ public final class DiskLosses {
    */
   private boolean isRunning(String node) throws InterruptedException {
     String path = ApiKind.NODE.path("", node);
-    return context.find(path).filter(Pods::isReady).isPresent()
-        && KubeClient.checking("the kubelet", context.remote(), context.masters())
-            .within(Duration.ofSeconds(3))
-            .read(ApiRequest.get(path + "/proxy/healthz"))
-            .isSuccess();
+    if (context.find(path).filter(Pods::isReady).isEmpty()) {
+      return false;
+    }
+    try {
+      return KubeClient.checking("the kubelet", context.remote(), context.masters())
+          .within(Duration.ofSeconds(3))
+          .read(ApiRequest.get(path + "/proxy/healthz"))
+          .isSuccess();
+    } catch (Failure.Failed timedOut) {
+      // The API server has just responded, so it is the kubelet that does not.
+      return false;
+    }
   }
 
   /**
