@@ -196,6 +196,7 @@ final class DataLossE2E {
 
     CLUSTER.succeeds("apply", "--yes");
     CLUSTER.succeeds("volumes", "restore", APP.claim(), "--yes");
+    APP.deploy();
     assertThat(APP.run("cat stopped")).contains("last");
   }
 }
