@@ -150,6 +150,7 @@ nav:
       - bench/addons/RESULTS.md
       - bench/etcd/RESULTS.md
       - bench/volumes/RESULTS.md
+      - bench/backups/RESULTS.md
       - bench/shop/RESULTS.md
       - bench/failover/RESULTS.md
       - bench/move/RESULTS.md

@@ -115,7 +115,8 @@ final class CheckScriptTest {
     assertThat(bash(withoutRclone + "CI= require_everything_in_ci")).isEqualTo(new Result(0, ""));
     Result refused = bash(withoutRclone + "list_left_out; CI=true require_everything_in_ci");
     assertThat(refused.exit()).isOne();
-    assertThat(refused.output()).contains("because it is missing", "BucketIT UploadScriptIT");
+    assertThat(refused.output())
+        .contains("because it is missing", "BucketIT ReadBackIT UploadScriptIT");
   }
 
   @Test

@@ -147,7 +147,7 @@ public final class CopySpace {
             .mapToLong(Long::parseLong)
             .toArray();
     Reserve percent = reserve.apply(parent);
-    long bytes = (long) (disk[0] - disk[1] * (percent.space() / 100.0 + margin)) * disk[2];
+    long bytes = (long) ((disk[0] - disk[1] * (percent.space() / 100.0 + margin)) * disk[2]);
     if (bytes < needed.bytes()) {
       return Optional.of(
           "the disk has %d MiB beyond the %d%% that must stay free"
