@@ -99,9 +99,8 @@ final class VolumeBackupsE2E {
     await()
         .atMost(Duration.ofMinutes(4))
         .pollInterval(Duration.ofSeconds(5))
-        .until(() -> CLUSTER.kubectl("get nodes -o yaml").contains(Postgres.CLAIM + "\":{"));
+        .until(() -> !ids(DATABASE_CLAIM).isEmpty());
 
-    assertThat(CLUSTER.succeeds("volumes", "backups").out()).contains(DATABASE_CLAIM);
     assertThat(
             CLUSTER.on(
                 workers().getFirst(),
@@ -146,7 +145,7 @@ final class VolumeBackupsE2E {
     assertThat(APP.fingerprint()).isEqualTo(fingerprint);
     assertThat(APP.run("ls")).doesNotContain("later");
     assertThat(CLUSTER.succeeds("volumes", "list").out())
-        .contains("has an unused copy in " + source);
+        .containsPattern(APP.claim() + ":\n.* " + source + " .*replaced by a restore");
     CLUSTER.succeeds("volumes", "undo", APP.claim(), "--yes");
     assertThat(APP.run("ls")).contains("later");
     assertThat(APP.copies(workers())).hasSize(2);
@@ -299,7 +298,8 @@ final class VolumeBackupsE2E {
 
     assertThat(APP.fingerprint()).isEqualTo(fingerprint);
     CLUSTER.set("volumes", "");
-    CLUSTER.applyTwice();
+    CLUSTER.succeeds("apply", "--yes", "--accept-loss", "volumes.backup");
+    CLUSTER.applyChangesNothing();
     assertThat(CLUSTER.on(APP.node(), "ls /etc/mainstay /usr/local/lib/mainstay"))
         .doesNotContain("volume-backup", "restic", "java");
   }

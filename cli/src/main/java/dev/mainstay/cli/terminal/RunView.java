@@ -67,14 +67,12 @@ public final class RunView implements RunObserver {
     // nothing is running, so Ctrl-C may end the process immediately
     interrupt.ifPresent(OnInterrupt::close);
     interrupt = Optional.empty();
-    if (terminal.interactive()) {
-      terminal.tell(
-          PlanText.of(
-              proposal.plan(),
-              proposal.spec().poolsByNode(),
-              cluster.runs().usualDurations(),
-              mode.verbose()));
-    }
+    terminal.tell(
+        PlanText.of(
+            proposal.plan(),
+            proposal.spec().poolsByNode(),
+            cluster.runs().usualDurations(),
+            mode.verbose()));
     if (proposal.danger().isPresent()) {
       terminal.confirmByName(cluster.spec().name(), proposal.danger().get());
       return true;

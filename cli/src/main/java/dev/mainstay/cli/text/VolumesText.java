@@ -60,7 +60,9 @@ public final class VolumesText {
                 Sizes.text(backup.bytes()),
                 backup.kind() + (backup.isForeign() ? ", from another cluster" : "")));
     return ProblemText.below(
-        result.backups().isEmpty() ? "No backups." : table.toString().stripTrailing(),
+        !result.backups().isEmpty()
+            ? table.toString()
+            : result.problemsAndNotices().isEmpty() ? "No backups." : "",
         result.problemsAndNotices());
   }
 }

@@ -78,7 +78,8 @@ public final class VolumeBackupKeys {
                   Type.DURATION,
                   "How long the directory of a [deleted"
                       + " claim](../tasks/restore-volumes.md#restore-a-deleted-claim) stays on its"
-                      + " node. A node deletes it earlier if its disk runs short.")
+                      + " node. A node deletes it earlier if its disk runs short. `0s` keeps"
+                      + " nothing.")
               .byDefault("7d")
               .example("volumes: {keepDeleted: 30d}")
               .onChange("The new value also applies to the claims that are already deleted.")
@@ -90,7 +91,9 @@ public final class VolumeBackupKeys {
   public static final FeatureKey<VolumesSpec> VOLUMES =
       key("volumes", Type.mapping(KEYS), "Settings for the volumes of the add-on `local-storage`.")
           .example(example("", ""))
-          .onChange("Mainstay updates the backup service on every node. No backup is deleted.")
+          .onChange(
+              "Mainstay updates the backup service on every node. Keeping fewer backups, or ending"
+                  + " them, needs [consent](../tasks/accept-a-loss.md).")
           .readWithFiles(
               VolumesSpec.DEFAULT,
               (top, fields) ->

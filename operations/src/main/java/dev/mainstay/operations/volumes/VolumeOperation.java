@@ -128,7 +128,7 @@ public final class VolumeOperation extends SinglePlanOperation {
             Message.of("%s has its earlier data.", claim), mainstay("volumes undo " + claim)));
   }
 
-  /** Deletes the copy {@code id} of {@code claim}, or all its copies if that is empty. */
+  /** Deletes the copy {@code id} of {@code claim}, or all copies of its data if that is empty. */
   public static VolumeOperation discard(ManagedCluster cluster, ClaimName claim, String id) {
     return new VolumeOperation(
         cluster,

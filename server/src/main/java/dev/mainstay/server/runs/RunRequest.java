@@ -128,7 +128,7 @@ public record RunRequest(
                       TEXT,
                       "For volume-restore and volume-discard: the ID of one unused copy, as in"
                           + " copyDetails. Without it, volume-discard deletes all copies of the"
-                          + " claim."),
+                          + " claim, except those of an earlier claim with its name."),
                   VOLUMES,
                   TRUST),
               DRILL.stream())

@@ -183,7 +183,7 @@ final class ChangeCommands {
         paramLabel = "ID",
         description =
             "Delete only this copy from the list of volumes. The default is all copies of the"
-                + " claim.")
+                + " claim, except those of an earlier claim with its name.")
     String copy = "";
 
     Discard(Session session) {

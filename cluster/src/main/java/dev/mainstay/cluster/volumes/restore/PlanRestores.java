@@ -91,7 +91,7 @@ public final class PlanRestores {
       if (request.claims().isEmpty() && isLeftOut(from, all.backups())) {
         continue;
       }
-      Snapshot snapshot = ChooseSnapshot.of(from, all, request.backup());
+      Snapshot snapshot = choose(from, all);
       Transfer.Item item = item(from, to, snapshot);
       String node = item.old().node();
       byNode
@@ -124,12 +124,7 @@ public final class PlanRestores {
             : Optional.of(inventory.require(claim, request.copy()));
     if (request.copy().isEmpty()
         && (request.needsBucket() || (copy.isPresent() && hasNewerBackup(copy.get())))) {
-      copy.ifPresent(other ->
-          notes.add(
-              Message.of(
-                  "There is also %s. To use it instead, run %s.",
-                  other.describe(context),
-                  mainstay("volumes restore " + claim + " --copy " + other.id()))));
+      copy.ifPresent(other -> notes.add(offer(other)));
       return Optional.empty();
     }
     if (copy.isPresent() && !volumes.claims().containsKey(claim)) {
@@ -147,6 +142,31 @@ public final class PlanRestores {
               mainstay("volumes list")));
     }
     return copy;
+  }
+
+  private Message offer(Copy copy) {
+    return Message.of(
+        "There is also %s. To use it instead, run %s.",
+        copy.describe(context),
+        mainstay("volumes restore " + copy.claim() + " --copy " + copy.id()));
+  }
+
+  /** If no backup is the clear choice, a directory on a node may have what the person wants. */
+  private Snapshot choose(ClaimName claim, BackupHistory all) {
+    try {
+      return ChooseSnapshot.of(claim, all, request.backup());
+    } catch (Failure failure) {
+      Copy copy =
+          inventory.copies(claim).stream()
+              .filter(one -> one.id().equals(request.backup()))
+              .findFirst()
+              .or(() -> local.latest(claim))
+              .orElseThrow(() -> failure);
+      Message advice = Message.join(" ", List.of(failure.remedy(), offer(copy)));
+      throw failure instanceof Failure.Usage
+          ? new Failure.Usage(failure.code(), failure.what(), advice)
+          : new Failure.Refused(failure.code(), failure.host(), failure.what(), advice);
+    }
   }
 
   /** A later claim of the same name may have been lost too. A copy needs no working bucket. */
@@ -350,6 +370,12 @@ public final class PlanRestores {
               + " from the backup "
               + ChooseSnapshot.describe(origin.backup())
               + (isOther ? " of " + origin.claim() : ""));
+      notes.add(
+          Message.of(
+              "%s gets the backup %s on %s.",
+              item.claim(),
+              ChooseSnapshot.describe(origin.backup()),
+              context.shortName(transfer.target())));
       if (origin.backup().kind() == Backup.Kind.LIVE) {
         notes.add(
             Message.of(
@@ -357,16 +383,9 @@ public final class PlanRestores {
                     + " them.",
                 origin.claim()));
       }
-    }
-    boolean keeps =
-        !transfer.oldDirectories().isEmpty() && context.node(transfer.source()).isPresent();
-    if (keeps) {
-      notes.add(
-          Message.of(
-              "The current data stays on %s. Return to it with %s, or delete it with %s.",
-              context.shortName(transfer.source()),
-              mainstay("volumes undo " + transfer.claims().getFirst()),
-              mainstay("volumes discard " + transfer.claims().getFirst())));
+      if (!item.old().path().isEmpty() && context.node(transfer.source()).isPresent()) {
+        notes.add(fateOfCurrentData(item));
+      }
     }
     return new VolumePlan.Part(
         context.shortName(transfer.target()),
@@ -376,5 +395,23 @@ public final class PlanRestores {
         "",
         transfer.oldDirectories().isEmpty() ? Disruption.NONE : Disruption.NODE,
         new RestoreVolumes(transfer, timeout));
+  }
+
+  private Message fateOfCurrentData(Transfer.Item item) {
+    String node = context.shortName(item.old().node());
+    return inventory.isMissing(item.old())
+        ? Message.of(
+            "The directory of %s is missing on %s. If it returns, %s shows it as a copy.",
+            item.claim(), node, mainstay("volumes list"))
+        : Message.of(
+            "The current data of %s stays on %s. Return to it with %s, or delete it with %s.",
+            item.claim(),
+            node,
+            mainstay("volumes undo " + item.claim()),
+            mainstay(
+                "volumes discard "
+                    + item.claim()
+                    + " --copy "
+                    + Transfer.copyId(item.old().node(), item.old().path())));
   }
 }

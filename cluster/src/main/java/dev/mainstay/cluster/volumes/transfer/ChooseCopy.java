@@ -126,7 +126,7 @@ public record ChooseCopy(VolumeContext context, Duration timeout) {
         .orElseThrow();
   }
 
-  /** Deletes the copy {@code id} of {@code claim}, or all of its copies if that is empty. */
+  /** Deletes the copy {@code id} of {@code claim}, or all copies of its data if that is empty. */
   public VolumePlan discard(ClaimName claim, String id) throws InterruptedException {
     Inventory inventory = Inventory.query(context);
     Optional<Transfer> open = inventory.volumes().unfinished(claim);
@@ -153,8 +153,23 @@ public record ChooseCopy(VolumeContext context, Duration timeout) {
     } else if (copies.isEmpty()) {
       inventory.volumes().require(claim);
     }
+    List<Message> notes = List.of();
     if (id.isEmpty() && !copies.isEmpty()) {
       requireCurrentData(claim, inventory);
+      List<Copy> spared = ofEarlierClaims(claim, inventory);
+      copies.removeAll(spared);
+      if (copies.isEmpty() && parts.isEmpty()) {
+        throw new Failure.Refused(
+            VolumeError.VOLUME_COPY_KEPT,
+            claim.toString(),
+            "nothing was deleted, because its only copies are from an earlier claim with that name",
+            howToDelete(spared.getFirst()));
+      }
+      notes =
+          spared.stream()
+              .map(copy ->
+                  Message.of("Mainstay keeps %s. %s", copy.describe(context), howToDelete(copy)))
+              .toList();
     }
     Map<Copy, Long> sizes = Copy.measure(context, copies);
     for (Copy copy : copies) {
@@ -169,7 +184,26 @@ public record ChooseCopy(VolumeContext context, Duration timeout) {
               Disruption.NONE,
               new DiscardCopy(copy)));
     }
-    return VolumePlan.of("volumes/discard", "delete the unused copies", parts);
+    return VolumePlan.of("volumes/discard", "delete the unused copies", parts)
+        .with(notes, List.of());
+  }
+
+  /** The present volume does not continue their data, so each may be the last copy of it. */
+  private static List<Copy> ofEarlierClaims(ClaimName claim, Inventory inventory) {
+    ClusterVolumes volumes = inventory.volumes();
+    return volumes.find(claim).isEmpty() && volumes.reserved(claim).isEmpty()
+        ? List.of()
+        : inventory.copies(claim).stream()
+            .filter(copy ->
+                List.of(Copy.Kind.DELETED, Copy.Kind.UNNAMED, Copy.Kind.FOREIGN)
+                    .contains(copy.kind()))
+            .toList();
+  }
+
+  private static Message howToDelete(Copy copy) {
+    return Message.of(
+        "To delete it, run %s.",
+        mainstay("volumes discard " + copy.claim() + " --copy " + copy.id()));
   }
 
   /** Otherwise one of the copies may be the only one with the data. */

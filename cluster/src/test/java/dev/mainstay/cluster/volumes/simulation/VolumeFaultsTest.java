@@ -265,6 +265,33 @@ final class VolumeFaultsTest {
   }
 
   @Test
+  void theDirectoryOfAnEarlierClaimIsOfferedAndIsDiscardedOnlyByItsId()
+      throws InterruptedException {
+    String old = commands.backUp("one").id().substring(0, 8);
+    world.deleteClaim("one");
+    world.createClaim("one", "w1", false);
+    commands.backUp("one");
+    String deleted = copies("one").getFirst().id();
+    assertThatThrownBy(() -> commands.restore("one", "1970-01-01T00:00:00Z", ""))
+        .isInstanceOfSatisfying(
+            Failure.Usage.class, none -> assertThat(none.advice()).contains("--copy " + deleted));
+    assertThatThrownBy(() -> commands.discard("one", "")).hasMessageContaining("an earlier claim");
+
+    VolumePlan plan =
+        commands.planRestore(
+            new RestoreRequest(List.of(claim("one")), old, "", Optional.empty(), ""));
+    commands.run(plan);
+    assertThat(plan.notes().toString())
+        .contains(
+            "gets the backup " + old, "discard shop/one --copy " + copies("one").getLast().id());
+    commands.discard("one", "");
+
+    assertThat(copies("one")).map(Copy::id).containsExactly(deleted);
+    commands.discard("one", deleted);
+    assertThat(copies("one")).isEmpty();
+  }
+
+  @Test
   void aShorterTimeForDeletedClaimsNamesThoseThatExpire() throws InterruptedException {
     world.createClaim("two", "w1", false);
     world.deleteClaim("one");
