@@ -103,13 +103,13 @@ replacement() {
 }
 
 boot_ids() { for host in $(nodes); do over_ssh "$host" 'systemctl show -p InvocationID containerd'; done; }
-app_requests() { for host in w1 w2; do over_ssh $host 'find /opt/bench -name "ask-*" | xargs -r tail -qn 1'; done | awk '{sent += $1; failed += $2} END {print sent, failed}'; }
+app_requests() { for host in w1 w2; do over_ssh $host 'find /var/tmp/bench -name "ask-*" | xargs -r tail -qn 1'; done | awk '{sent += $1; failed += $2} END {print sent, failed}'; }
 maintenance() {
   local host image part before booted
   build_probe
   favor_masters
   (cd "$root/bench/upgrade/web" && CGO_ENABLED=0 go build -o "$out/web" .)
-  for host in w1 w2; do over_ssh $host 'mkdir -p /opt/bench; cat > /opt/bench/web; chmod +x /opt/bench/web' < "$out/web"; done
+  for host in w1 w2; do over_ssh $host 'mkdir -p /var/tmp/bench; cat > /var/tmp/bench/web; chmod +x /var/tmp/bench/web' < "$out/web"; done
   for host in $(nodes); do over_ssh "$host" 'bash -s offer 1 reboot' < "$root/e2e/package-repository.sh"; done
   image=$(kubectl "-n kube-flannel get daemonsets -o 'jsonpath={.items[0].spec.template.spec.containers[0].image}'")
   sed "s|IMAGE|$image|" "$root/bench/autopilot/web.yaml" | kubectl apply -f - > /dev/null

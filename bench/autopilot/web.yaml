@@ -21,7 +21,7 @@ spec:
         readinessProbe: {httpGet: {path: /, port: 8080}, periodSeconds: 1}
         lifecycle: {preStop: {sleep: {seconds: 5}}}
         volumeMounts: [{name: bench, mountPath: /bench}]
-      volumes: [{name: bench, hostPath: {path: /opt/bench}}]
+      volumes: [{name: bench, hostPath: {path: /var/tmp/bench}}]
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -38,4 +38,4 @@ spec:
         resources: {requests: {cpu: 100m}}
         command: [/bin/busybox, sh, -c, "exec /bench/web ask http://$WEB_SERVICE_HOST/ > /bench/ask-$HOSTNAME"]
         volumeMounts: [{name: bench, mountPath: /bench}]
-      volumes: [{name: bench, hostPath: {path: /opt/bench}}]
+      volumes: [{name: bench, hostPath: {path: /var/tmp/bench}}]

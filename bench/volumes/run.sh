@@ -38,7 +38,7 @@ locate() {
   kubectl rollout status statefulset/app > /dev/null
   source=$(kubectl "get pod app-0 -o jsonpath='{.spec.nodeName}'" | cut -d. -f1)
   target=$([ "$source" = w1 ] && echo w2 || echo w1)
-  directory=$(kubectl "get pv -o jsonpath='{..hostPath.path}'")
+  directory=$(kubectl "get pv -o jsonpath='{..local.path}'")
 }
 # Prints the longest gap since the last call.
 pause() {
