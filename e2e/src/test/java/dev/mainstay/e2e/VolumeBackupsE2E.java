@@ -184,7 +184,9 @@ final class VolumeBackupsE2E {
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> !CLUSTER.kubectl("get pv").contains("default/import"));
-    assertThat(CLUSTER.on(node, "ls " + FilesApp.PARENT)).doesNotContain("_import");
+    assertThat(CLUSTER.on(node, "find " + FilesApp.PARENT + " -type d -name '*_import.*'"))
+        .startsWith(FilesApp.PARENT + "/.deleted/")
+        .hasLineCount(1);
     CLUSTER.kubectl(annotate + "-");
   }
 
