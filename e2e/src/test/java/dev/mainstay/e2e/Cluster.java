@@ -59,8 +59,10 @@ final class Cluster {
   /** Starts a new playground whose servers come from a provider program, without creating them. */
   void upWithProvider(int masters, int workers) {
     down();
-    String command = "playground up --provider --hosts-only --masters %d --workers %d";
-    Result up = new Program(Map.of()).run(with(command.formatted(masters, workers).split(" ", -1)));
+    String command =
+        "playground up --provider --hosts-only --masters %d --workers %d"
+            .formatted(masters, workers);
+    Result up = new Program(Map.of()).run(with(command.split(" ", -1)));
     assertThat(up.exit()).as(up.toString()).isZero();
   }
 
