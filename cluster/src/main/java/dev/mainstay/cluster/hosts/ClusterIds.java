@@ -17,7 +17,9 @@ public final class ClusterIds {
   private static final int VERSION_INDEX = 14;
 
   /** Includes the version. Earlier IDs have 42 random bits in its place. */
-  private static final String MARKER = "-0000-8000-8002-";
+  private static final String MARKER = "-0000-8000-8003-";
+
+  private static final String MARKER_WITHOUT_ENCRYPTION = "-0000-8000-8002-";
 
   private static final String MARKER_WITHOUT_FIREWALL = "-0000-8000-8001-";
 
@@ -39,6 +41,11 @@ public final class ClusterIds {
 
   /** Whether the cluster has a firewall unless its file turns it off. */
   public static boolean hasFirewallDefault(String id) {
+    return hasEncryptionDefaults(id) || id.startsWith(MARKER_WITHOUT_ENCRYPTION, MARKER_INDEX);
+  }
+
+  /** Whether the cluster was created with encryption and NetworkPolicies as its defaults. */
+  public static boolean hasEncryptionDefaults(String id) {
     return id.startsWith(MARKER, MARKER_INDEX);
   }
 
