@@ -30,6 +30,7 @@ final class ScriptsTest {
       Set.of(
           "nodes/join/is-voter",
           "causes/diagnose",
+          "network/policies/missing-modules",
           "logs/read",
           "support/api",
           "support/host",

@@ -83,7 +83,6 @@ final class AddonsE2E {
   @Test
   @Order(2)
   void oneApplyLeadsFromAnEmptyHostToARunningApplication() throws IOException {
-    CLUSTER.set("network", "{policies: true}");
     list(WORKER.formatted(""));
     assertThat(fails(10, "plan"))
         .contains(

@@ -73,7 +73,15 @@ final class BucketE2E {
     } finally {
       Files.writeString(file, original);
     }
-    CLUSTER.applyTwice();
+    assertThat(CLUSTER.mainstay("apply", "--yes").toString()).contains("[loss-not-accepted]");
+    CLUSTER.succeeds(
+        "apply",
+        "--yes",
+        "--accept-loss",
+        "etcd.backup.recipient",
+        "--accept-loss",
+        "etcd.backup.s3");
+    CLUSTER.applyChangesNothing();
     CLUSTER.on("m1", "test ! -e /etc/mainstay/etcd-bucket.conf");
     for (String master : SharedCluster.MASTERS) {
       CLUSTER.on(

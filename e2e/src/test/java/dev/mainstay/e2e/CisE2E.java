@@ -52,7 +52,7 @@ final class CisE2E {
   @Order(1)
   void oneApplyHardensARunningCluster() throws IOException {
     String file = Files.readString(FILE);
-    Files.writeString(FILE, file + "profile: none\n");
+    Files.writeString(FILE, file + "profile: none\nsecrets: {encrypt: false}\n");
     CLUSTER.succeeds("apply", "--yes");
     SECRETS.create("early");
     CLUSTER.succeeds("etcd", "backup", "--out", backup());

@@ -3,6 +3,8 @@ package dev.mainstay.e2e;
 import dev.mainstay.bundle.BundleProgress;
 import dev.mainstay.bundle.Manifest;
 import dev.mainstay.bundle.Pins;
+import dev.mainstay.bundle.addons.CachedAddons;
+import dev.mainstay.bundle.addons.Pack;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
@@ -31,6 +33,8 @@ public final class DefaultBundle implements BeforeAllCallback {
   public void beforeAll(ExtensionContext context) {
     if (context.getRequiredTestClass().getName().endsWith("E2E")) {
       of(VERSION);
+      // A running cluster would slow down a build from source.
+      CachedAddons.ofUser(System.getenv()).contents(Pack.NETWORK_POLICY, Architecture.here());
     }
   }
 

@@ -3,9 +3,6 @@ package dev.mainstay.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.mainstay.bundle.addons.CachedAddons;
-import dev.mainstay.bundle.addons.Pack;
-import dev.mainstay.model.Architecture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,23 +10,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Switches NetworkPolicies and DNS forwarding on and off on a running dual-stack cluster. */
+/** Switches NetworkPolicies and DNS forwarding off and on on a running dual-stack cluster. */
 @Order(SharedCluster.ORDER + 2)
-@ExtendWith({PoliciesE2E.ControllerImage.class, SharedCluster.class})
+@ExtendWith(SharedCluster.class)
 final class PoliciesE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
-
-  /** Runs first, because a cluster would slow down a build from source. */
-  static final class ControllerImage implements BeforeAllCallback {
-    @Override
-    public void beforeAll(ExtensionContext context) {
-      CachedAddons.ofUser(System.getenv()).contents(Pack.NETWORK_POLICY, Architecture.here());
-    }
-  }
 
   @Test
   void enforcesPoliciesAndForwardsAZoneUntilBothAreSwitchedOff() throws IOException {
@@ -40,9 +27,7 @@ final class PoliciesE2E {
             new IsolatedPods(
                 CLUSTER, "m1." + SharedCluster.DOMAIN, "w1." + SharedCluster.DOMAIN, 2);
         ZoneServer zones = new ZoneServer(CLUSTER)) {
-      assertThat(problems()).contains("policies-not-enforced");
-
-      Files.writeString(file, original.replace("network: {", "network: {policies: true, "));
+      new Secrets(CLUSTER).areEncrypted(SharedCluster.MASTERS);
       CLUSTER.set("dns", "{forward: {corp.example: [%s]}}".formatted(zones.address()));
       CLUSTER.applyTwice();
       SharedCluster.NODES.forEach(
@@ -61,7 +46,7 @@ final class PoliciesE2E {
       zones.resolves("www.other.example", false);
       assertThat(problems()).doesNotContain("polic");
 
-      Files.writeString(file, original);
+      Files.writeString(file, original.replace("network: {", "network: {policies: false, "));
       CLUSTER.applyTwice();
       for (String node : SharedCluster.NODES) {
         assertThat(IsolatedPods.rulesOn(CLUSTER, node) + IsolatedPods.ipsetsOn(CLUSTER, node))
@@ -74,6 +59,11 @@ final class PoliciesE2E {
           .doesNotContain("network-policies");
       pods.check(false);
       assertThat(corefile()).isEqualTo(corefile);
+      assertThat(problems()).doesNotContain("polic");
+
+      Files.writeString(file, original);
+      CLUSTER.applyTwice();
+      pods.check(true);
     } finally {
       Files.writeString(file, original);
     }

@@ -113,7 +113,9 @@ final class RepairsE2E {
   @Order(3)
   void aDeletedBindingOfTheAdministrators() {
     CLUSTER.kubectl("delete clusterrolebinding kubeadm:cluster-admins --wait=false");
-    follow(awaitCause("admin-access-lost", "kubeadm:cluster-admins"));
+    String advice = awaitCause("admin-access-lost", "kubeadm:cluster-admins");
+    assertThat(CLUSTER.mainstay("apply", "--yes").toString()).contains("[loss-not-accepted]");
+    follow(advice);
     assertThat(CLUSTER.on("m1", "ls /run/mainstay")).doesNotContain("requests");
   }
 
@@ -174,8 +176,7 @@ final class RepairsE2E {
   @Order(7)
   void aDeletedPkiDirectory() throws IOException {
     // The key that encrypts Secrets is in that directory too.
-    CLUSTER.set("secrets", "{encrypt: true}");
-    CLUSTER.succeeds("apply", "--yes");
+
     CLUSTER.kubectl("create secret generic before-the-loss --from-literal key=value");
     CLUSTER.on("m3", "rm -r /etc/kubernetes/pki");
     follow(awaitCause("certificate-file-damaged", "other files are missing"));

@@ -15,10 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/**
- * Secures a running cluster. After the long tests, encryption stays on, so that later classes
- * restore, move, replace and upgrade the masters of an encrypted cluster.
- */
+/** The security defaults of a cluster, and changes of the encryption of its Secrets. */
 @Order(SharedCluster.ORDER + 3)
 @ExtendWith(SharedCluster.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -26,7 +23,7 @@ final class SecurityE2E {
   private static final Cluster CLUSTER = SharedCluster.CLUSTER;
   private static final Path FILE = CLUSTER.playground.clusterFile();
   private static final Secrets SECRETS = new Secrets(CLUSTER);
-  private static final String ENCRYPT = "secrets: {encrypt: true}\n";
+  private static final String PLAIN = "secrets: {encrypt: false}\n";
 
   /** Runs a command, during which no request to the API may fail. */
   private static Result underLoad(String... arguments) {
@@ -62,12 +59,23 @@ final class SecurityE2E {
   }
 
   @Test
+  @Order(0)
+  void aNewClusterEncryptsSecrets() {
+    SECRETS.create("first");
+    SECRETS.areEncrypted(SharedCluster.MASTERS);
+  }
+
+  @Test
   @Tag("long")
   @Order(1)
-  void oneApplyEncryptsExistingSecrets() throws IOException {
+  void oneApplyDecryptsTheSecretsAndOneEncryptsThemAgain() throws IOException {
+    String original = Files.readString(FILE);
+    Files.writeString(FILE, original + PLAIN);
+    CLUSTER.applyTwice();
+    SECRETS.isReadable("first", SharedCluster.MASTERS);
     SECRETS.create("early");
     assertThat(SECRETS.storedWith()).containsExactly(Secrets.PLAIN);
-    Files.writeString(FILE, Files.readString(FILE) + ENCRYPT);
+    Files.writeString(FILE, original);
     Result apply = underLoad("apply", "--yes", "-v");
     SECRETS.areEncrypted(SharedCluster.MASTERS);
     SECRETS.keyIsOnlyOnMasters(apply);
@@ -124,20 +132,5 @@ final class SecurityE2E {
     assertThat(resumed.out() + resumed.err()).contains("Resuming an unfinished rotation");
     assertThat(SECRETS.areEncrypted(SharedCluster.MASTERS)).isNotEqualTo(before);
     CLUSTER.applyChangesNothing();
-  }
-
-  @Test
-  @Tag("long")
-  @Order(4)
-  void encryptionCanBeTurnedOffAndOnAgain() throws IOException {
-    String encrypted = Files.readString(FILE);
-    Files.writeString(FILE, encrypted.replace(ENCRYPT, ""));
-    CLUSTER.applyTwice();
-    assertThat(SECRETS.storedWith()).containsExactly(Secrets.PLAIN);
-    SECRETS.isReadable("early", SharedCluster.MASTERS);
-    Files.writeString(FILE, encrypted);
-    CLUSTER.applyTwice();
-    SECRETS.areEncrypted(SharedCluster.MASTERS);
-    CLUSTER.isHealthy();
   }
 }

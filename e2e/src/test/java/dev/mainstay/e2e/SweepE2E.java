@@ -213,10 +213,12 @@ final class SweepE2E {
         objects.stream()
             .filter(id -> !namespaces.contains(id) && !id.equals(ADMINISTRATORS))
             .toList();
-    // Without the stored configuration, flannel's objects are expected only while its DaemonSet
-    // exists.
+    // Without the stored configuration, the objects of flannel and of the policy controller are
+    // expected only while their DaemonSets exist.
     List<String> workloads =
-        others.stream().filter(id -> id.startsWith("DaemonSet/kube-flannel/")).toList();
+        others.stream()
+            .filter(id -> id.matches("DaemonSet/(kube-flannel/.*|.*-network-policies)"))
+            .toList();
     List<String> first = others.stream().filter(id -> !workloads.contains(id)).toList();
     delete(first);
     assertThat(problems())
@@ -226,9 +228,12 @@ final class SweepE2E {
                 .map(id -> id.replaceFirst("//?", " "))
                 .toList());
     delete(List.of(ADMINISTRATORS));
-    repair();
+    assertThat(CLUSTER.mainstay("apply", "--yes").toString()).contains("[loss-not-accepted]");
+    CLUSTER.succeeds("apply", "--yes", "--accept-loss", "kubeadm:cluster-admins");
+    CLUSTER.applyChangesNothing();
     delete(workloads);
-    assertThat(problems()).contains("DaemonSet kube-flannel/kube-flannel-ds");
+    assertThat(problems())
+        .contains("DaemonSet kube-flannel/kube-flannel-ds", "policies-not-enforced");
     delete(namespaces);
     repair();
     areBack("objects", objects, objects());

@@ -82,7 +82,7 @@ final class UpstreamImage {
       addLayer(tar -> copy(blob(layer), tar));
     }
     ObjectNode config = (ObjectNode) JSON.readTree(blob(built.path("config")));
-    if (image.name().contains("/kube-")) {
+    if (image.name().startsWith("registry.k8s.io/kube-")) {
       // kubeadm's manifests name their own command. A pod that used this entry point would fail.
       config.withObject("config").putArray("Entrypoint").add("/go-runner");
     } else if (image.name().endsWith("/coredns")) {

@@ -7,6 +7,7 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Digests;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.Pins;
+import dev.mainstay.bundle.addons.CachedAddons;
 import dev.mainstay.model.KubernetesVersion;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,6 +56,13 @@ final class UpstreamRelease {
     Path runc = Files.write(asset("opencontainers/runc", "runc", "runc." + arch), binary("runc"));
     checksum(runc, "runc.sha256sum", "SHA-256");
     archives();
+    Bundle withPacks = CachedAddons.ofUser(System.getenv()).extendForFailover(built);
+    for (Artifact image : withPacks.addonArtifacts()) {
+      if (image.name().endsWith("/kube-router")) {
+        new UpstreamImage(withPacks, image, bytes -> bytes, root.resolve(image.name()))
+            .write("v2.11.1");
+      }
+    }
     built.manifest().artifacts().parallelStream()
         .filter(artifact -> artifact.kind() == Kind.IMAGE)
         .forEach(image -> {

@@ -26,7 +26,7 @@ final class UpstreamServer implements AutoCloseable {
 
   private static final String USER = "ci";
   private static final List<String> HOSTS =
-      List.of("dl.k8s.io", "github.com", "registry.k8s.io", "ghcr.io");
+      List.of("dl.k8s.io", "github.com", "registry.k8s.io", "ghcr.io", "docker.io");
 
   private final Path root;
   private final Path caFile;

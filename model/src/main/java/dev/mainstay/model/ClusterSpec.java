@@ -258,6 +258,28 @@ public record ClusterSpec(
         features);
   }
 
+  ClusterSpec withNetwork(NetworkSpec other) {
+    return new ClusterSpec(
+        name,
+        domain,
+        kubernetes,
+        nodes,
+        other,
+        settings,
+        certificates,
+        etcdBackup,
+        upgrade,
+        delivery,
+        security,
+        addons,
+        host,
+        pools,
+        endpoints,
+        nodeNames,
+        adopt,
+        features);
+  }
+
   private ClusterSpec copy(
       List<NodeSpec> members,
       KubernetesVersion version,

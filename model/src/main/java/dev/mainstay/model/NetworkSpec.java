@@ -14,7 +14,7 @@ import java.util.OptionalInt;
  * @param mtu the largest IP packet that passes between nodes, in bytes; empty if the MTU of the
  *     nodes' interfaces applies
  * @param backend how flannel carries traffic between nodes; other plugins ignore it
- * @param policies whether the cluster file asks for NetworkPolicies to be enforced
+ * @param policies whether NetworkPolicies must be enforced; see also {@link OptOut}
  * @param hasKubeProxy false if the cluster file has {@code kubeProxy: none}
  */
 public record NetworkSpec(
@@ -82,6 +82,11 @@ public record NetworkSpec(
   /** The address of the Service default/kubernetes, which is the first of its range. */
   public Address apiService() {
     return services.first().address(1);
+  }
+
+  NetworkSpec withPolicies(boolean areEnforced) {
+    return new NetworkSpec(
+        pods, services, dnsDomain, plugin, manifests, mtu, backend, areEnforced, hasKubeProxy, dns);
   }
 
   /** Whether Mainstay runs kube-router. Plugins other than flannel enforce policies themselves. */

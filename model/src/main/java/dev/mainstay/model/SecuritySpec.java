@@ -5,7 +5,8 @@ import java.util.Optional;
 /**
  * The security settings of a cluster file.
  *
- * @param encryptSecrets whether Secrets are encrypted at rest, with keys that Mainstay manages
+ * @param encryptSecrets whether Secrets are encrypted at rest, with keys that Mainstay manages; see
+ *     also {@link OptOut}
  * @param profile empty if the file does not select one
  */
 public record SecuritySpec(boolean encryptSecrets, Optional<Profile> profile) {

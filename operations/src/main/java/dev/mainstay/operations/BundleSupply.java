@@ -17,6 +17,7 @@ import dev.mainstay.bundle.download.NewestPatch;
 import dev.mainstay.bundle.make.BundleBuild;
 import dev.mainstay.bundle.make.BundleFetch;
 import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -105,6 +106,11 @@ public final class BundleSupply {
     this.clusterFile = Optional.empty();
     this.fetch = fetch;
     this.build = build;
+  }
+
+  /** {@code file} with the defaults of a new cluster, because only the hosts know their own. */
+  public static ClusterSpec asNewCluster(ClusterSpec file) {
+    return EffectiveSpec.ofNewCluster(file);
   }
 
   public BundleCache cache() {

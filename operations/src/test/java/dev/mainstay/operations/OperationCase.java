@@ -36,6 +36,7 @@ abstract class OperationCase {
       """
       name: demo
       kubernetes: 1.36.3
+      secrets: {encrypt: false}
       network: {plugin: none}
       masters: {m1: 10.77.0.11, m2: 10.77.0.12, m3: 10.77.0.13}
       workers: {w1: 10.77.0.21, w2: 10.77.0.22}

@@ -226,11 +226,12 @@ public final class CachedAddons implements AddonSupply {
     return bundle.withAddons(artifacts);
   }
 
-  /** {@code bundle} together with the packs of fast failover, for an unknown cluster. */
+  /** {@code bundle} together with {@link Pack#DEFAULT}, for an unknown cluster. */
   public synchronized Bundle extendForFailover(Bundle bundle) {
     Map<Artifact, Path> artifacts = new LinkedHashMap<>();
-    for (Pack pack : Pack.FAILOVER) {
-      for (AddonFiles files : packs.get(pack, bundle.architectures(), Source.FETCH)) {
+    boolean mayBuild = bundle.manifest().source() == Source.BUILD;
+    for (Pack pack : Pack.DEFAULT) {
+      for (AddonFiles files : packs.get(pack, bundle.architectures(), mayBuild)) {
         files.artifacts().forEach(artifact -> artifacts.put(artifact, files.directory()));
       }
     }

@@ -53,6 +53,9 @@ public enum Pack {
   /** The packs that fast failover needs. They are the same for fetched and built bundles. */
   public static final List<Pack> FAILOVER = List.of(JAVA_RUNTIME, NODE_CONTROLLER);
 
+  /** The packs of a new cluster whose file has only the required keys. */
+  public static final List<Pack> DEFAULT = List.of(JAVA_RUNTIME, NODE_CONTROLLER, NETWORK_POLICY);
+
   /** Where masters have Helm. It is not on {@code PATH}, so a user's own Helm stays in use. */
   public static final String HELM_ON_MASTERS = "/usr/local/lib/mainstay/helm";
 
@@ -83,7 +86,7 @@ public enum Pack {
   /** The version of Cilium's chart. */
   public static final String CILIUM_VERSION = PackSources.CILIUM_VERSION;
 
-  /** The packs that the cluster needs. The default of {@code failover.fast} must be applied. */
+  /** The packs that the cluster needs. The defaults of its cluster must be applied. */
   public static Set<Pack> usedBy(ClusterSpec spec) {
     Set<Pack> packs = EnumSet.noneOf(Pack.class);
     for (AddonSpec addon : spec.addons()) {

@@ -410,7 +410,7 @@ public final class Downloads implements AutoCloseable {
         && String.valueOf(uri.getHost()).endsWith(".docker.io")) {
       return "Docker Hub limits anonymous pulls from each address per six hours. Wait, use another"
           + " network, or set a mirror for docker.io in upstream.mirrors. You can also"
-          + " create the cluster without `network.policies` and add-ons, and add them"
+          + " create the cluster with `network.policies: false` and without add-ons, and add both"
           + " later.";
     }
     String mirror =

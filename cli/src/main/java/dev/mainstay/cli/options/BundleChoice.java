@@ -16,7 +16,6 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
-import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.operations.BundleSupply;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +43,8 @@ public final class BundleChoice {
           };
       CachedAddons addons = supply.addons();
       spec.ifPresentOrElse(
-          its -> addons.prepare(asNewCluster(its), architecture, source),
-          () -> Pack.FAILOVER.forEach(pack -> addons.prepare(pack, architecture, source)));
+          its -> addons.prepare(BundleSupply.asNewCluster(its), architecture, source),
+          () -> Pack.DEFAULT.forEach(pack -> addons.prepare(pack, architecture, source)));
       return bundle;
     }
 
@@ -53,13 +52,8 @@ public final class BundleChoice {
     public Bundle forHosts(Architecture architecture) throws InterruptedException {
       Bundle bundle = supply.forApply(version, architecture);
       return spec.isPresent()
-          ? supply.addons().extend(bundle, asNewCluster(spec.get()))
+          ? supply.addons().extend(bundle, BundleSupply.asNewCluster(spec.get()))
           : supply.addons().extendForFailover(bundle);
-    }
-
-    /** Only the hosts know whether fast failover is their cluster's default. */
-    private static ClusterSpec asNewCluster(ClusterSpec file) {
-      return file.with(FailoverKeys.FAILOVER, file.get(FailoverKeys.FAILOVER).fastByDefault());
     }
   }
 

@@ -12,7 +12,7 @@ public final class LossOptions {
       paramLabel = "NAMESPACE/CLAIM",
       description =
           "Accept the loss of the data of this claim, although nobody reviews the plan. For other"
-              + " data, use the name that the plan shows. Can be repeated.")
+              + " data or a protection, use the name that the plan shows. Can be repeated.")
   List<String> names = List.of();
 
   /** Throws {@link Failure.Usage} if a value is not such a name. */

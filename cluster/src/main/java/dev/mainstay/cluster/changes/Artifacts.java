@@ -8,6 +8,7 @@ import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.OptOut;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
@@ -23,7 +24,7 @@ import java.util.Set;
 record Artifacts(Bundle kubernetes, Bundle all, AddonSupply addons, List<Problem> warnings) {
   /**
    * Finds, downloads or builds them. A plan that leaves add-ons alone is a repair or a part of an
-   * apply. It does not fail if their artifacts or those of the node controller are unavailable.
+   * apply. It does not fail if their artifacts or those of the controllers are unavailable.
    */
   static Artifacts resolve(
       ClusterState cluster, PlanChanges.BundleSource source, PlanChanges.Wishes options)
@@ -38,24 +39,28 @@ record Artifacts(Bundle kubernetes, Bundle all, AddonSupply addons, List<Problem
 
   private static Artifacts available(Bundle kubernetes, AddonSupply addons, ClusterSpec spec)
       throws InterruptedException {
-    ClusterSpec withoutFailover = spec.with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT);
+    ClusterSpec withoutControllers =
+        OptOut.NETWORK_POLICIES.set(spec, false).with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT);
     List<Problem> warnings = new ArrayList<>();
     Bundle all;
     try {
-      all = addons.extend(kubernetes, withoutFailover);
+      all = addons.extend(kubernetes, withoutControllers);
     } catch (BundleException unavailable) {
       warnings.add(warning(unavailable, "This plan delivers no images for add-ons."));
-      all = addons.extend(kubernetes, withoutFailover.withoutAddons());
+      all = addons.extend(kubernetes, withoutControllers.withoutAddons());
     }
-    for (Pack pack : Pack.FAILOVER.stream().filter(Pack.usedBy(spec)::contains).toList()) {
+    for (Pack pack : Pack.DEFAULT.stream().filter(Pack.usedBy(spec)::contains).toList()) {
       try {
-        all = addons.extend(all, withoutFailover.withoutAddons(), Set.of(pack));
+        all = addons.extend(all, withoutControllers.withoutAddons(), Set.of(pack));
       } catch (BundleException unavailable) {
         warnings.add(
             warning(
                 unavailable,
-                "This plan does not deliver all files of the node controller. A master that is"
-                    + " missing them detects no dead nodes until the next apply."));
+                pack == Pack.NETWORK_POLICY
+                    ? "This plan does not deliver the image of the NetworkPolicy controller. A new"
+                          + " node enforces no policies until it has that image."
+                    : "This plan does not deliver all files of the node controller. A master that"
+                          + " is missing them detects no dead nodes until the next apply."));
       }
     }
     return new Artifacts(kubernetes, all, addons, warnings);

@@ -13,6 +13,7 @@ import dev.mainstay.cluster.logins.KeysFeature;
 import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
 import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;
+import dev.mainstay.cluster.objects.AdminAccess;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
@@ -95,7 +96,17 @@ public final class Changes {
   static Changes of(PlanInput input, Plan<Action> plan, List<Problem> warnings) {
     List<String> inputs = new ArrayList<>(input.get(ClusterDescription.class).networkManifests());
     input.find(PlanCharts.class).ifPresent(charts -> inputs.addAll(charts.contents()));
-    return new Changes(input.spec(), input.facts(), input.bundle(), inputs, plan, warnings);
+    return new Changes(
+        input.spec(),
+        input.facts(),
+        input.bundle(),
+        inputs,
+        plan,
+        warnings,
+        Optional.empty(),
+        Stream.concat(
+                Protections.dropped(input.cluster()).stream(), AdminAccess.losses(plan).stream())
+            .toList());
   }
 
   /** The same with steps added or left out. */
@@ -106,6 +117,7 @@ public final class Changes {
   /** The same with the losses that the features declare for its steps. */
   public Changes withLosses(Hosts hosts) throws InterruptedException {
     Set<Loss> found = new LinkedHashSet<>();
+    losses.stream().filter(loss -> loss.kind() == Loss.Kind.PROTECTION).forEach(found::add);
     for (Feature feature : Features.ALL) {
       found.addAll(feature.losses(hosts, new ClusterState(spec, spec, facts), plan));
     }
@@ -118,7 +130,10 @@ public final class Changes {
     return losses;
   }
 
-  /** The sentence that names the data that the plan loses; empty if there is none. */
+  /**
+   * The sentence that names the data and the protections that the plan loses; empty if there is
+   * none.
+   */
   public Optional<String> danger() {
     return Loss.danger(losses);
   }
@@ -239,7 +254,11 @@ public final class Changes {
   public String replacedDigest(ClusterSpec file) {
     String stored = facts.api().map(ClusterApi::description).orElse("");
     return ClusterDescription.hasFile(
-            stored, KeysFeature.withStoredAdministrators(file, facts).with(spec.kubernetes()))
+            stored,
+            EffectiveSpec.toStore(
+                KeysFeature.withStoredAdministrators(file, facts).with(spec.kubernetes()),
+                spec,
+                facts.clusterId().orElse("")))
         ? ""
         : HostFile.sha256(stored);
   }

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.Features;
 import dev.mainstay.cluster.checks.cluster.NodeFaults;
+import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.hosts.containerd.RegistryCredentials;
 import dev.mainstay.cluster.hosts.preflight.CheckAddressPool;
 import dev.mainstay.cluster.hosts.preflight.CheckDirectRoutes;
@@ -11,6 +12,7 @@ import dev.mainstay.cluster.hosts.preflight.CheckPorts;
 import dev.mainstay.cluster.hosts.preflight.Preflight;
 import dev.mainstay.cluster.nodes.remove.RoleChanges;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
@@ -45,7 +47,10 @@ public record CheckHosts(Hosts hosts, Clock clock) {
     problems.addAll(new CheckDisks(hosts).check(spec, facts));
     problems.addAll(CheckMtu.aboveInterfaces(spec, facts));
     problems.addAll(new CheckMtu(hosts).betweenNodes(spec, facts));
-    problems.addAll(ofFeatures(new ClusterState(spec, spec, facts), Feature.Purpose.CHECK));
+    ClusterSpec effective =
+        EffectiveSpec.of(
+            spec, facts, spec.adopt().map(ClusterIds::ofAdopted).orElseGet(ClusterIds::generate));
+    problems.addAll(ofFeatures(new ClusterState(spec, effective, facts), Feature.Purpose.CHECK));
     problems.addAll(NodeFaults.all(spec, facts));
     facts.pendingAdoption(spec).ifPresent(problems::add);
     if (!facts.unreachable().isEmpty()) {

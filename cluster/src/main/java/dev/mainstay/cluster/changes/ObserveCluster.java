@@ -78,7 +78,10 @@ record ObserveCluster(
           .with(keys)
           .with(certificates)
           .with(PlanRenewal.ofDue(spec, certificates.byNode(), certificates.time()))
-          .with(new ClusterDescription(cluster.file(), NetworkManifests.of(spec, bundle)));
+          .with(
+              new ClusterDescription(
+                  EffectiveSpec.toStore(cluster.file(), spec, clusterId),
+                  NetworkManifests.of(spec, bundle)));
     }
   }
 

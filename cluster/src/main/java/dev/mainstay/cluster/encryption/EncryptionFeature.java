@@ -10,6 +10,7 @@ import dev.mainstay.cluster.pipeline.Observation;
 import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;
 import java.util.List;
 
@@ -19,7 +20,7 @@ public final class EncryptionFeature implements Feature {
   public void observe(Observation observation) throws InterruptedException {
     ClusterState cluster = observation.input().cluster();
     new EncryptionGuard(observation.hosts()).check(cluster.file(), cluster.facts());
-    if (EffectiveSpec.managesEncryption(cluster.file(), cluster.facts())) {
+    if (EffectiveSpec.managesEncryption(withDefault(cluster), cluster.facts())) {
       PlanEncryption encryption =
           PlanEncryption.of(
               cluster.spec(),
@@ -60,6 +61,11 @@ public final class EncryptionFeature implements Feature {
 
   @Override
   public List<Problem> assess(ClusterState cluster) {
-    return EncryptionHealth.problems(cluster.file(), cluster.facts());
+    return EncryptionHealth.problems(withDefault(cluster), cluster.facts());
+  }
+
+  /** The effective settings cannot tell the user's own flag from Mainstay's. */
+  private static ClusterSpec withDefault(ClusterState cluster) {
+    return cluster.file().with(cluster.spec().security());
   }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.encryption;
 
+import dev.mainstay.cluster.hosts.EncryptionState;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.HostFile;
@@ -61,9 +62,7 @@ public record EncryptionGuard(Hosts hosts) {
   }
 
   private static void refuseChangeOfOwner(ClusterSpec file, MasterKeys masters) {
-    String own =
-        masters.names(
-            state -> state.isForeign() || (state.flag().isPresent() && !state.isConfigured()));
+    String own = masters.names(EncryptionState::isUsersOwn);
     if (file.security().encryptSecrets() && !own.isEmpty()) {
       throw new Failure.Refused(
           SecretsError.ENCRYPTION_CONFIGURATION_CONFLICT,
@@ -83,8 +82,10 @@ public record EncryptionGuard(Hosts hosts) {
           SecretsError.ENCRYPTION_CONFIGURATION_CONFLICT,
           "apiServer.%s cannot be set while these masters use keys that Mainstay manages: %s"
               .formatted(EncryptionFile.FLAG, managed),
-          "Nothing was changed. First apply a cluster file without that flag and without"
-              + " `secrets.encrypt`, so that Mainstay decrypts all Secrets. Then add the flag.");
+          "Nothing was changed. First apply a cluster file without that flag and with `secrets:"
+              + " {encrypt: false}`, so that Mainstay decrypts all Secrets. Then add the flag. To"
+              + " keep Mainstay's keys instead, remove the flag and set `secrets: {encrypt:"
+              + " true}`.");
     }
   }
 

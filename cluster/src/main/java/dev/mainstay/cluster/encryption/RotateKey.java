@@ -6,6 +6,7 @@ import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
@@ -50,10 +51,11 @@ public final class RotateKey {
    *
    * @throws Failure.Refused unless encryption is on and the masters match the cluster file
    */
-  public Rotation plan(ClusterSpec spec) throws InterruptedException {
-    ClusterFacts facts = observe.all(spec);
+  public Rotation plan(ClusterSpec file) throws InterruptedException {
+    ClusterFacts facts = observe.all(file);
     StoredFormat.refuseNewer(facts);
-    facts.requireManaged(spec);
+    facts.requireManaged(file);
+    ClusterSpec spec = file.with(EffectiveSpec.of(file, facts).security());
     refuseUnlessReady(spec, facts);
     PlanEncryption encryption =
         PlanEncryption.ofRotation(spec, facts, new StoredSecrets(hosts).count(spec, facts));

@@ -52,6 +52,16 @@ public record EncryptionState(
         .toList();
   }
 
+  /** Whether the master has an encryption configuration that the user wrote. */
+  public boolean isUsersOwn() {
+    return isForeign || (flag.isPresent() && !isConfigured());
+  }
+
+  /** Whether Mainstay's configuration has a key, or may have had one before it was damaged. */
+  public boolean mayEncrypt() {
+    return providers.isEmpty() ? isConfigured() : !providers.equals(List.of(IDENTITY));
+  }
+
   /** Whether the manifest refers to the file that Mainstay manages. */
   public boolean isConfigured() {
     return !isForeign && flag.equals(Optional.of(EncryptionFile.PATH));

@@ -7,6 +7,7 @@ import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.api.ApiResponses;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.api.KubeObject;
+import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ObjectGroup;
@@ -20,6 +21,7 @@ import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.Phase;
+import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -73,7 +75,7 @@ public final class AdminAccess implements ObjectGroup {
         Message.of(
             "Run %s to restore it. That also makes every copy of an administrator's kubeconfig work"
                 + " again. If one was stolen, run %s afterwards.",
-            mainstay("apply"), mainstay("certs rotate-ca")));
+            mainstay("apply --accept-loss kubeadm:cluster-admins"), mainstay("certs rotate-ca")));
   }
 
   public static Phase<Action> repair() {
@@ -88,6 +90,18 @@ public final class AdminAccess implements ObjectGroup {
                     + " system:masters, which is valid for ten minutes and stays on the master",
                 Set.of(),
                 new Restore())));
+  }
+
+  /** Somebody may have removed the permissions on purpose, to lock out a stolen kubeconfig. */
+  public static List<Loss> losses(Plan<Action> plan) {
+    return plan.steps().stream()
+        .filter(step -> step.action() instanceof Restore)
+        .map(_ ->
+            Loss.ofProtection(
+                "kubeadm:cluster-admins",
+                "the lockout of every copy of an administrator's kubeconfig, including a stolen"
+                    + " one"))
+        .toList();
   }
 
   private record Restore() implements RunnableAction {

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.observe;
 
 import dev.mainstay.cluster.hosts.ClusterIds;
+import dev.mainstay.cluster.hosts.EncryptionState;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.KubeletDefaults;
@@ -10,6 +11,8 @@ import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.FirewallSpec;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.OptOut;
+import dev.mainstay.model.Setting;
 import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.model.components.ProfileSettings;
 import dev.mainstay.model.file.FailoverKeys;
@@ -25,6 +28,12 @@ public final class EffectiveSpec {
   private static final String SIGNED_CERTIFICATE =
       "/var/lib/kubelet/pki/kubelet-server-current.pem";
 
+  /**
+   * Marks the configuration that autopilot works with. It gets no default that an existing cluster
+   * does not have yet, because only a person's apply may introduce one.
+   */
+  public static final Setting<Boolean> AS_APPLIED = Setting.of("as applied", false);
+
   private EffectiveSpec() {}
 
   /** The settings that the cluster of {@code file} must run with. */
@@ -36,11 +45,27 @@ public final class EffectiveSpec {
   public static ClusterSpec of(ClusterSpec file, ClusterFacts facts, String freshId) {
     String clusterId = facts.clusterId().orElse(freshId);
     ClusterSpec selected = withFirewall(withClusterDefaults(file, clusterId), facts, clusterId);
+    selected = withSecretsEncryption(selected, facts, clusterId);
     ClusterSpec spec = ProfileSettings.addedTo(selected, true);
     if (!canVerifyKubelets(spec, facts)) {
       spec = ProfileSettings.addedTo(selected, false);
     }
-    return managesEncryption(file, facts) ? spec.withDefaults(EncryptionFile.SETTINGS) : spec;
+    return managesEncryption(selected, facts) ? spec.withDefaults(EncryptionFile.SETTINGS) : spec;
+  }
+
+  /** {@code file} with the defaults of a new cluster that decide which artifacts it needs. */
+  public static ClusterSpec ofNewCluster(ClusterSpec file) {
+    return withClusterDefaults(file, ClusterIds.generate());
+  }
+
+  /**
+   * What the stored configuration contains for {@code file}. The ID of an earlier cluster does not
+   * show whether an apply has encrypted its Secrets by default, so that key is added.
+   */
+  public static ClusterSpec toStore(ClusterSpec file, ClusterSpec effective, String clusterId) {
+    return effective.security().encryptSecrets() && !ClusterIds.hasEncryptionDefaults(clusterId)
+        ? OptOut.SECRETS_ENCRYPTION.onByDefault(file)
+        : file;
   }
 
   /**
@@ -75,15 +100,20 @@ public final class EffectiveSpec {
   /** The settings that the stored configuration {@code file} was applied with. */
   static ClusterSpec ofStored(ClusterSpec file, String clusterId) {
     ClusterSpec spec = ProfileSettings.addedTo(withClusterDefaults(file, clusterId), true);
-    return file.security().encryptSecrets() ? spec.withDefaults(EncryptionFile.SETTINGS) : spec;
+    if (ClusterIds.hasEncryptionDefaults(clusterId) && !hasOwnEncryption(file)) {
+      spec = OptOut.SECRETS_ENCRYPTION.onByDefault(spec);
+    }
+    return spec.security().encryptSecrets() ? spec.withDefaults(EncryptionFile.SETTINGS) : spec;
   }
 
   /**
    * Whether the API servers use the encryption configuration that Mainstay manages. They keep using
    * it after encryption is turned off, so that an encrypted backup can still be restored.
+   *
+   * @param file the cluster file, with the effective value of {@code secrets.encrypt}
    */
   public static boolean managesEncryption(ClusterSpec file, ClusterFacts facts) {
-    return !file.settings().apiServer().containsKey(EncryptionFile.FLAG)
+    return !hasOwnEncryption(file)
         && (file.security().encryptSecrets()
             || facts
                 .hostsOf(file.masters())
@@ -92,8 +122,38 @@ public final class EffectiveSpec {
                 .anyMatch(state -> state.isConfigured() || !state.providers().isEmpty()));
   }
 
+  /** Whether {@code file} sets the API server's flag itself. */
+  public static boolean hasOwnEncryption(ClusterSpec file) {
+    return file.settings().apiServer().containsKey(EncryptionFile.FLAG);
+  }
+
+  /**
+   * An earlier cluster starts to encrypt only while all its masters can be changed, so that the
+   * restarts never hold up a repair. Once a master has a key, the change is finished.
+   */
+  private static ClusterSpec withSecretsEncryption(
+      ClusterSpec spec, ClusterFacts facts, String clusterId) {
+    List<EncryptionState> masters =
+        facts.hostsOf(spec.masters()).map(host -> host.runtime().encryption()).toList();
+    if (hasOwnEncryption(spec)
+        || ClusterIds.isAdopted(clusterId)
+        || masters.stream().anyMatch(EncryptionState::isUsersOwn)) {
+      return spec;
+    }
+    boolean canStart =
+        !spec.get(AS_APPLIED) && facts.api().isPresent() && masters.size() == spec.masters().size();
+    return ClusterIds.hasEncryptionDefaults(clusterId)
+            || canStart
+            || masters.stream().anyMatch(EncryptionState::mayEncrypt)
+        ? OptOut.SECRETS_ENCRYPTION.onByDefault(spec)
+        : spec;
+  }
+
   private static ClusterSpec withClusterDefaults(ClusterSpec file, String clusterId) {
     ClusterSpec spec = file.with(file.security().withDefault(ClusterIds.defaultProfile(clusterId)));
+    if (ClusterIds.hasEncryptionDefaults(clusterId)) {
+      spec = OptOut.NETWORK_POLICIES.onByDefault(spec);
+    }
     return ClusterIds.hasFailoverDefaults(clusterId)
         ? KubeletDefaults.addedTo(spec)
             .with(FailoverKeys.FAILOVER, spec.get(FailoverKeys.FAILOVER).fastByDefault())

@@ -21,7 +21,7 @@ import dev.mainstay.cluster.hosts.preflight.CheckDirectRoutes;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.network.dns.ConfigureDns;
 import dev.mainstay.cluster.network.pods.NetworkManifests;
-import dev.mainstay.cluster.network.policies.InstallController;
+import dev.mainstay.cluster.network.policies.AwaitController;
 import dev.mainstay.cluster.network.policies.PolicyError;
 import dev.mainstay.cluster.network.policies.PolicyHealth;
 import dev.mainstay.cluster.network.policies.PolicyManifest;
@@ -151,13 +151,15 @@ final class PlannerNetworkTest {
   }
 
   private PolicyManifest manifest(String lines) {
-    return ((InstallController) step(creation(lines), "cluster/policies/install").action())
-        .manifest();
+    return ((AwaitController) step(creation(lines), "cluster/policies/wait").action()).manifest();
   }
 
   @Test
-  void thePolicyControllerIsInstalledAfterAllJoinsAndOnlyWithFlannel() {
-    assertThat(waits(creation(POLICIES), "cluster/policies/install", "workers/join/w1")).isTrue();
+  void thePolicyControllerStartsDuringTheJoinsAndOnlyWithFlannel() {
+    Plan<Action> plan = creation(POLICIES);
+    assertThat(waits(plan, "cluster/policies/install", "hosts/images/w1")).isTrue();
+    assertThat(waits(plan, "cluster/policies/install", "workers/join/w1")).isFalse();
+    assertThat(waits(plan, "cluster/policies/wait", "workers/join/w1")).isTrue();
     for (String other :
         List.of(
             "",
@@ -195,7 +197,7 @@ final class PlannerNetworkTest {
                     "w1")))
         .isEmpty();
     assertThat(ids(change(POLICIES, usual(POLICIES, daemonSet(CONTROLLER, "older")))))
-        .containsExactly("cluster/policies/install", "cluster/verify");
+        .containsExactly("cluster/policies/install", "cluster/policies/wait", "cluster/verify");
   }
 
   @Test

@@ -23,6 +23,7 @@ import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Profile;
 import dev.mainstay.model.SecuritySpec;
+import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.model.components.ProfileSettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -105,7 +106,7 @@ final class ProfileTest extends PlannerCase {
     ClusterFacts empty = Fixture.facts(List.of(host("m1").facts()), Optional.empty());
     ClusterSpec created = EffectiveSpec.of(SPEC, empty, ClusterIds.generate());
     assertThat(created.settings().apiServer())
-        .containsOnlyKeys("profiling", ProfileSettings.KUBELET_CA);
+        .containsOnlyKeys("profiling", ProfileSettings.KUBELET_CA, EncryptionFile.FLAG);
     assertThat(created.settings().kubelet()).containsEntry("serverTLSBootstrap", true);
 
     ClusterFacts existing =
@@ -135,13 +136,14 @@ final class ProfileTest extends PlannerCase {
             Map.of("profiling", "true"),
             ComponentSettings.ContainerdSettings.NONE);
     ClusterSpec spec = EffectiveSpec.of(SPEC.with(own), empty, ClusterIds.generate());
-    assertThat(spec.settings().apiServer()).isEqualTo(own.apiServer());
+    assertThat(spec.settings().apiServer())
+        .isEqualTo(Map.of("profiling", "true", EncryptionFile.FLAG, EncryptionFile.PATH));
     assertThat(spec.settings().kubelet()).containsAllEntriesOf(own.kubelet());
     assertThat(EffectiveSpec.postponesKubeletVerification(spec)).isFalse();
 
     ClusterSpec none = SPEC.with(new SecuritySpec(false, Optional.of(Profile.NONE)));
     assertThat(EffectiveSpec.of(none, empty, ClusterIds.generate()).settings())
-        .isEqualTo(KubeletDefaults.addedTo(none).settings());
+        .isEqualTo(KubeletDefaults.addedTo(none).withDefaults(EncryptionFile.SETTINGS).settings());
   }
 
   @Test

@@ -39,7 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Several people apply a cluster that Alice has created with release 0.2.0. */
 final class ServerKeysPlanTest {
-  private static final String NODES = "masters: 1\nworkers: {w: {count: 1}}\n";
+  private static final String NODES =
+      "masters: 1\nworkers: {w: {count: 1}}\nsecrets: {encrypt: false}\n";
 
   private final Bundle bundle;
   private final FakeHosts hosts = new FakeHosts();
@@ -201,7 +202,8 @@ final class ServerKeysPlanTest {
 
   @Test
   void aListedMasterVouchesForTheCreatorOfAWorkerAndIsNotChanged() throws InterruptedException {
-    String nodes = "masters: {m1: 10.77.0.5}\nworkers: {w: {count: 1}}\n";
+    String nodes =
+        "masters: {m1: 10.77.0.5}\nworkers: {w: {count: 1}}\nsecrets: {encrypt: false}\n";
     stored = Groups.spec("", nodes);
     addByHand("m1", key("ci"));
     apply("ci", Groups.spec(", sshKeys: [%s]".formatted(key("bob")), nodes));

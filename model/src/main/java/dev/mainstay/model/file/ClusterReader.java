@@ -23,6 +23,7 @@ import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeNaming;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.OptOut;
 import dev.mainstay.model.PoolSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.References;
@@ -50,6 +51,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** Mutable: reads one cluster file. Programs call it through {@code ClusterFile}. */
 public final class ClusterReader {
@@ -229,12 +231,15 @@ public final class ClusterReader {
                 .toList());
     Map<String, Object> features = entries.features(fields);
     features.putAll(networkEntries.features(fields));
+    Section secrets = entries.section("secrets");
+    readOptOut(networkEntries, "policies", OptOut.NETWORK_POLICIES, features);
+    readOptOut(secrets, "encrypt", OptOut.SECRETS_ENCRYPTION, features);
     HostSpec host = new HostReader(yaml, fields, network).read(entries);
     warnOfTooManyPods(entries, network, settings);
     CertificateSpec certificates = certificates(entries);
     UpgradeSpec upgrade = upgrade(entries);
     DeliverySpec delivery = new DeliveryReader(yaml, source.references()).read(entries);
-    SecuritySpec security = new SecurityReader(yaml).read(entries);
+    SecuritySpec security = new SecurityReader(yaml).read(entries, secrets);
     List<AddonSpec> addons = new AddonsReader(yaml, fields, nodes, network).read(entries);
     EndpointSpec endpoints = new EndpointKeys(yaml, nodes, network, addons).read(entries);
     List<NodeSpec> spares =
@@ -375,6 +380,16 @@ public final class ClusterReader {
 
   private Path path(String text) {
     return source.references().file(text);
+  }
+
+  /** The key's own reader reports an invalid value. */
+  private static void readOptOut(
+      Section section, String key, OptOut optOut, Map<String, Object> features) {
+    section
+        .get(key)
+        .filter(value ->
+            value.node() instanceof ScalarNode word && word.getValue().equalsIgnoreCase("false"))
+        .ifPresent(_ -> features.put(optOut.name(), true));
   }
 
   private void warnOfTooManyPods(Section entries, NetworkSpec network, ComponentSettings settings) {

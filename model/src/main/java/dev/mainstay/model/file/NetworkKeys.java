@@ -5,6 +5,7 @@ import static dev.mainstay.model.file.Key.section;
 
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.OptOut;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -132,14 +133,15 @@ final class NetworkKeys {
 
                           The key has no effect with other network plugins. Cilium always enforces NetworkPolicies. With `plugin: none`, enforcement is up to your plugin.\
                           """)
-                      .byDefault(false)
-                      .defaultRule("`mainstay init` writes `true`.")
+                      .defaultRule(
+                          "`true` for new clusters, and `false` for clusters that were adopted or"
+                              + " created by Mainstay 0.3 or earlier.")
                       .elsewhereCalled("networkpolicy", "networkpolicies")
                       .example("network: {policies: true}")
                       .onChange(
                           "Mainstay installs the controller, or removes the controller and its"
                               + " firewall rules. Pods keep running.")
-                      .storedAs(spec -> spec.network().policies()),
+                      .storedAs(OptOut.NETWORK_POLICIES::valueIn),
                   FirewallKeys.FIREWALL.key()));
 
   private NetworkKeys() {}

@@ -4,6 +4,7 @@ import static dev.mainstay.model.file.Key.key;
 import static dev.mainstay.model.file.Key.section;
 
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.OptOut;
 import dev.mainstay.model.Profile;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,12 +22,14 @@ final class SecurityKeys {
                               + " in etcd. The encryption keys are generated on the masters. You"
                               + " cannot enable this setting together with the `apiServer` flag"
                               + " `encryption-provider-config`.")
-                      .byDefault(false)
-                      .example("secrets: {encrypt: true}")
+                      .defaultRule(
+                          "`true`. For an adopted cluster, and with your own encryption"
+                              + " configuration, the default is `false`.")
+                      .example("secrets: {encrypt: false}")
                       .onChange(
                           "The API servers restart one at a time. Mainstay then encrypts all"
                               + " existing Secrets, or decrypts them if you turned encryption off.")
-                      .storedAs(spec -> spec.security().encryptSecrets())));
+                      .storedAs(OptOut.SECRETS_ENCRYPTION::valueIn)));
 
   static final Key<ClusterSpec> PROFILE =
       key(

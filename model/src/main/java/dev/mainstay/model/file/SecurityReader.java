@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 record SecurityReader(YamlFile yaml) {
 
   /** The settings of the file whose top level has {@code entries}. */
-  SecuritySpec read(Section entries) {
-    boolean encrypt = entries.section("secrets").bool("encrypt").orElse(false);
+  SecuritySpec read(Section entries, Section secrets) {
+    boolean encrypt = secrets.bool("encrypt").orElse(false);
     if (encrypt) {
       entries
           .get("apiServer")

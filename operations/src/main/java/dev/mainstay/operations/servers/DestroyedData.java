@@ -110,7 +110,8 @@ record DestroyedData(List<Volume> saved, Map<String, List<Loss>> byServer) {
                     UNKNOWN,
                     Loss.POSSIBLY + "volumes that the cluster could not list",
                     Optional.of(Labels.node(server)),
-                    true)));
+                    true,
+                    Loss.Kind.DATA)));
       }
     }
     return new DestroyedData(List.of(), byServer);

@@ -58,6 +58,7 @@ record ClusterText(
     return """
     name: demo
     kubernetes: 1.36.3
+    secrets: {encrypt: false}
     network: {plugin: none}
     kubeProxy: none
     failover: {fast: false}

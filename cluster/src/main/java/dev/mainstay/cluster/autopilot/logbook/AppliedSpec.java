@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.autopilot.logbook;
 
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.providers.LoadBalancer;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.AddonSpec;
@@ -138,7 +139,7 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
    * The applied configuration after {@code changes}, with working logins but without local files.
    */
   public ClusterSpec toObserve(List<Change> changes) {
-    return withLogins(Change.apply(changes, decode(logbook)));
+    return withLogins(Change.apply(changes, decode(logbook))).with(EffectiveSpec.AS_APPLIED, true);
   }
 
   /**
@@ -166,6 +167,7 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
         Change.apply(
             changes,
             applied
+                .with(EffectiveSpec.AS_APPLIED, true)
                 .with(Placement.KEY, file.get(Placement.KEY))
                 .with(LoadBalancer.KEY, file.get(LoadBalancer.KEY))));
   }

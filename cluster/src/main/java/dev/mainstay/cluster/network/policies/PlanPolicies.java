@@ -8,6 +8,7 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.steps.ApplyManifests;
 import dev.mainstay.cluster.steps.NodeScript;
 import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Disruption;
@@ -25,26 +26,32 @@ public record PlanPolicies(ClusterSpec spec, ClusterFacts facts, Bundle bundle, 
   public static final String TITLE = "change the enforcement of NetworkPolicies";
 
   /**
-   * Adds steps that wait for all earlier ones, so that every node has joined and has the image. If
-   * the API is down, this is left to the next plan.
+   * Adds the steps. If the API is down, this is left to the next plan.
+   *
+   * @param prepared the steps after which the API responds and every host has the image. The
+   *     controller then starts while other nodes are still joining
    */
-  public void plan() {
+  public void plan(Set<String> prepared) {
     if (facts.api().isEmpty() && facts.anyHost(HostFacts::isProvisioned)) {
       return;
     }
     Optional<ClusterApi.Workload> installed =
         facts.api().flatMap(api -> api.workload(PolicyManifest.NAME));
     if (spec.network().hasPolicyController()) {
-      install(installed);
+      install(installed, prepared);
     } else {
       remove(installed.isPresent());
     }
   }
 
-  private void install(Optional<ClusterApi.Workload> installed) {
+  private void install(Optional<ClusterApi.Workload> installed, Set<String> prepared) {
+    Optional<String> image = bundle.image("kube-router");
+    if (image.isEmpty() && installed.isPresent()) {
+      // A repair does not depend on the image's registry, and has warned of that.
+      return;
+    }
     PolicyManifest manifest =
-        PolicyManifest.of(
-            spec, bundle.image("kube-router").orElseThrow(PlanPolicies::missingImage));
+        PolicyManifest.of(spec, image.orElseThrow(PlanPolicies::missingImage));
     if (installed.filter(running -> running.digest().equals(manifest.digest())).isPresent()) {
       return;
     }
@@ -54,8 +61,14 @@ public record PlanPolicies(ClusterSpec spec, ClusterFacts facts, Bundle bundle, 
         installed.isEmpty()
             ? "enforce NetworkPolicies: run the policy controller of kube-router on every node"
             : "update the NetworkPolicy controller; the policies stay in force",
+        prepared,
+        new ApplyManifests("installing the NetworkPolicy controller", List.of(manifest.text())));
+    add(
+        "wait",
+        "",
+        "wait until every node enforces NetworkPolicies",
         draft.ids(),
-        new InstallController(manifest, facts.reachable(spec.nodes())));
+        new AwaitController(manifest, facts.reachable(spec.nodes())));
   }
 
   private static Failure missingImage() {

@@ -8,6 +8,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.OptOut;
 import dev.mainstay.model.Problem;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,18 +37,21 @@ public final class PolicyHealth {
             Problem.error(
                 PolicyError.POLICIES_NOT_ENFORCED,
                 "network",
-                "network.policies is true, but the NetworkPolicy controller is not installed",
+                "NetworkPolicies must be enforced, but their controller is not installed",
                 apply));
       }
     } else if (!isInstalled) {
-      if (api.hasNetworkPolicies() && otherController(api).isEmpty()) {
+      if (api.hasNetworkPolicies()
+          && otherController(api).isEmpty()
+          && !spec.get(OptOut.NETWORK_POLICIES)) {
         problems.add(
-            Problem.warning(
+            Problem.error(
                 PolicyError.POLICIES_NOT_ENFORCED,
                 "network",
                 "the cluster has NetworkPolicies, but they are not enforced",
                 Message.of(
-                    "Set `network.policies: true` in the cluster file, then run %s.",
+                    "Review them with `kubectl get networkpolicies -A`. Set `network.policies` to"
+                        + " `true` to enforce them, or to `false` to ignore them. Then run %s.",
                     mainstay("apply"))));
       }
       spec.nodes().stream()

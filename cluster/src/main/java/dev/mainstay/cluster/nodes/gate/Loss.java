@@ -3,11 +3,13 @@ package dev.mainstay.cluster.nodes.gate;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Data that a plan destroys or leaves behind.
+ * Data that a plan destroys or leaves behind, or a protection that it ends.
  *
  * @param name what {@code --accept-loss} takes. It is {@code NAMESPACE/CLAIM} for any data of a
  *     claim
@@ -16,7 +18,18 @@ import java.util.stream.Collectors;
  * @param node the node with which the data is lost
  * @param needsConsent false if a plan only names the data
  */
-public record Loss(String name, String what, Optional<NodeName> node, boolean needsConsent) {
+public record Loss(
+    String name, String what, Optional<NodeName> node, boolean needsConsent, Kind kind) {
+  /** What is lost. */
+  public enum Kind {
+    DATA,
+    PROTECTION;
+
+    private String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   /** Starts the phrase for data whose existence is uncertain. */
   public static final String POSSIBLY = "possibly ";
 
@@ -31,22 +44,27 @@ public record Loss(String name, String what, Optional<NodeName> node, boolean ne
 
   /** A loss that does not depend on a node. */
   public static Loss of(String name, String what) {
-    return new Loss(name, what, Optional.empty(), true);
+    return new Loss(name, what, Optional.empty(), true, Kind.DATA);
+  }
+
+  /** A protection of the cluster, such as its firewall. */
+  public static Loss ofProtection(String name, String what) {
+    return new Loss(name, what, Optional.empty(), true, Kind.PROTECTION);
   }
 
   /** Data of {@code claim} on {@code node}. */
   public static Loss ofClaim(NodeName node, String claim, String what) {
-    return new Loss(claim, what, Optional.of(node), true);
+    return new Loss(claim, what, Optional.of(node), true, Kind.DATA);
   }
 
   /** Data on {@code node} that has no claim. Its name is {@code NODE:ID}. */
   public static Loss ofNode(NodeName node, String id, String what) {
-    return new Loss(node + ":" + id, what, Optional.of(node), true);
+    return new Loss(node + ":" + id, what, Optional.of(node), true, Kind.DATA);
   }
 
   /** The same data, which a plan names, but which blocks nothing. */
   public Loss onlyNamed() {
-    return new Loss(name, what, node, false);
+    return new Loss(name, what, node, false, kind);
   }
 
   /** The phrase with its node. */
@@ -61,15 +79,19 @@ public record Loss(String name, String what, Optional<NodeName> node, boolean ne
 
   /** The sentence that a person confirms; empty if no loss needs consent. */
   public static Optional<String> danger(List<Loss> losses) {
-    return Optional.of(
-            losses.stream()
-                .filter(Loss::needsConsent)
-                .map(Loss::text)
-                .distinct()
-                .sorted()
-                .collect(Collectors.joining("; ")))
-        .filter(all -> !all.isEmpty())
-        .map(all -> "This data is lost: " + all + ".");
+    return Stream.of(Kind.values())
+        .flatMap(kind -> danger(losses, kind).stream())
+        .reduce((first, second) -> first + " " + second);
+  }
+
+  private static Optional<String> danger(List<Loss> losses, Kind kind) {
+    return losses.stream()
+        .filter(loss -> loss.needsConsent && loss.kind == kind)
+        .map(Loss::text)
+        .distinct()
+        .sorted()
+        .reduce((first, second) -> first + "; " + second)
+        .map(all -> "This " + kind.word() + " is lost: " + all + ".");
   }
 
   /**
@@ -79,8 +101,9 @@ public record Loss(String name, String what, Optional<NodeName> node, boolean ne
   public static List<String> names(String danger, List<Problem> warnings) {
     return warnings.stream()
         .filter(warning ->
-            warning.code() == LossError.DATA_WILL_BE_LOST
-                && danger.contains(warning.what().replaceFirst("^this data is lost: ", "")))
+            (warning.code() == LossError.DATA_WILL_BE_LOST
+                    || warning.code() == LossError.PROTECTION_WILL_BE_LOST)
+                && danger.contains(warning.what().replaceFirst("^this \\w+ is lost: ", "")))
         .map(Problem::where)
         .distinct()
         .sorted()
@@ -89,6 +112,16 @@ public record Loss(String name, String what, Optional<NodeName> node, boolean ne
 
   /** The warning in a plan. */
   public Problem warning() {
+    if (kind == Kind.PROTECTION) {
+      return Problem.warning(
+          LossError.PROTECTION_WILL_BE_LOST,
+          name,
+          "this protection is lost: " + text(),
+          "Check that the cluster file is current, and that you want this change. A run that nobody"
+              + " reviews must accept the loss with `--accept-loss "
+              + name
+              + "`.");
+    }
     return Problem.warning(
         LossError.DATA_WILL_BE_LOST,
         name,

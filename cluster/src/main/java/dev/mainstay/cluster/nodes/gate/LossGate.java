@@ -39,18 +39,30 @@ public record LossGate(Consent consent) {
     if (refused.isEmpty()) {
       return Optional.empty();
     }
+    Message accept =
+        Message.of(
+            "%s",
+            mainstay(command + options(refused.stream().map(Loss::name).toList()) + " --yes"));
+    String list =
+        refused.stream().map(loss -> "\n  " + loss.text()).distinct().collect(Collectors.joining());
+    if (refused.stream().allMatch(loss -> loss.kind() == Loss.Kind.PROTECTION)) {
+      return Optional.of(
+          new Failure.Refused(
+              LossError.LOSS_NOT_ACCEPTED,
+              "nobody has accepted the loss of this protection:" + list,
+              Message.of(
+                  "The plan was not run. Check that the cluster file is current, or review the plan"
+                      + " on a terminal. To lose the protection, run %s.",
+                  accept)));
+    }
     return Optional.of(
         new Failure.Refused(
             LossError.LOSS_NOT_ACCEPTED,
-            refused.stream()
-                .map(loss -> "\n  " + loss.text())
-                .distinct()
-                .collect(Collectors.joining("", "nobody has accepted the loss of this data:", "")),
+            "nobody has accepted the loss of this data:" + list,
             Message.of(
                 "The plan was not run. Save the data first, or review the plan on a terminal. To"
                     + " lose the data, run %s.",
-                mainstay(
-                    command + options(refused.stream().map(Loss::name).toList()) + " --yes"))));
+                accept)));
   }
 
   /** The options that accept the losses with these names, each after a space. */

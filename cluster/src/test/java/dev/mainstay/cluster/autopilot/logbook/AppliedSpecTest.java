@@ -3,6 +3,7 @@ package dev.mainstay.cluster.autopilot.logbook;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
@@ -119,7 +120,7 @@ final class AppliedSpecTest {
       })
   void aPendingEditIsIgnored(String from, String to) throws IOException {
     assertThat(new AppliedSpec(after(), read(FILE.replace(from, to))).toPlan(List.of()))
-        .isEqualTo(read(FILE));
+        .isEqualTo(read(FILE).with(EffectiveSpec.AS_APPLIED, true));
   }
 
   @Test
@@ -162,7 +163,8 @@ final class AppliedSpecTest {
     for (int age = 0; age <= history.size(); age++) {
       ClusterSpec file = Change.apply(history.subList(0, age), read(FILE));
       assertThat(Change.apply(OutdatedFile.missing(file, logbook), file)).isEqualTo(current);
-      assertThat(new AppliedSpec(logbook, file).toPlan(List.of())).isEqualTo(current);
+      assertThat(new AppliedSpec(logbook, file).toPlan(List.of()))
+          .isEqualTo(current.with(EffectiveSpec.AS_APPLIED, true));
       assertThat(OutdatedFile.problem(file, logbook, _ -> false).isPresent())
           .isEqualTo(age < history.size());
     }

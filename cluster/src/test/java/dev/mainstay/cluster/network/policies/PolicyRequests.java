@@ -16,7 +16,7 @@ public final class PolicyRequests {
   }
 
   public static List<String> waiting(ApiLists api, ClusterSpec spec, PolicyManifest manifest) {
-    return new InstallController(manifest, spec.nodes()).waiting(api, spec);
+    return new AwaitController(manifest, spec.nodes()).waiting(api, spec);
   }
 
   public static RunnableAction removal() {

@@ -85,6 +85,27 @@ final class PolicyScriptsIT extends ScriptSandbox {
   }
 
   @Test
+  void aModuleIsMissingOnlyIfThatIsKnown() throws Exception {
+    String kernel =
+        """
+        printf '#!/bin/sh\\necho "# Kernel"; echo CONFIG_BUILT_IN=y; echo CONFIG_LOADABLE=m; echo CONFIG_BLOCKED=m\\n' > /usr/local/bin/gzip
+        printf '#!/bin/sh\\n[ -e /run/container ]\\n' > /usr/local/bin/systemd-detect-virt
+        printf '#!/bin/sh\\ncase $2 in loadable) echo insmod ;; blocked) echo install /bin/false ;; *) exit 1 ;; esac\\n' > /usr/local/bin/modprobe
+        chmod 755 /usr/local/bin/*
+        """;
+    String check =
+        script("network/policies/missing-modules")
+            + " built_in:BUILT_IN loadable:LOADABLE blocked:BLOCKED absent:ABSENT\n";
+    String container = "touch /run/container\n";
+
+    assertThat(sandbox(kernel + check).out().lines()).containsExactly("blocked", "absent");
+    assertThat(sandbox(kernel + container + check).out().lines()).containsExactly("absent");
+    assertThat(
+            sandbox(kernel + container + "echo '#!/bin/sh' > /usr/local/bin/gzip\n" + check).out())
+        .isEmpty();
+  }
+
+  @Test
   void theControllerIsReadyOnlyAfterACompleteSynchronization() throws Exception {
     String probe =
         PolicyManifest.of(Fixture.spec(1, 0), "image")

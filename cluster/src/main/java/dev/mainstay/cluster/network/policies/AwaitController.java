@@ -22,25 +22,14 @@ import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
-/** Applies the controller's manifest, and waits until it has synchronized on {@code nodes}. */
-public record InstallController(PolicyManifest manifest, List<NodeSpec> nodes)
+/** Waits until the controller of {@code manifest} has synchronized on {@code nodes}. */
+public record AwaitController(PolicyManifest manifest, List<NodeSpec> nodes)
     implements RunnableAction {
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final int NODES_SHOWN = 10;
 
-  /** Runs the action, and returns true because every action changes something. */
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
-    context.feedMaster(
-        "installing the NetworkPolicy controller",
-        "steps/apply-manifest",
-        _ -> manifest.text(),
-        List.of());
-    await(context, progress);
-    return true;
-  }
-
-  private void await(StepContext context, Progress progress) throws InterruptedException {
     RemoteScripts remote = context.remote();
     Wait.Result<Boolean> result =
         remote
@@ -69,6 +58,7 @@ public record InstallController(PolicyManifest manifest, List<NodeSpec> nodes)
                 .formatted(VerifyCluster.LIMIT.toMinutes(), where),
             "Run `kubectl -n kube-system describe daemonset %1$s` and `kubectl -n kube-system logs -l k8s-app=%1$s` for details."
                 .formatted(PolicyManifest.NAME)));
+    return false;
   }
 
   private static String summary(List<String> waiting) {
