@@ -13,9 +13,13 @@ import dev.mainstay.model.provider.NodeGroup;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Reports the nodes that should serve the ingress and do not. It is pure. */
 record TargetHealth(ClusterSpec spec, Predicate<NodeSpec> isReady, TraefikPods pods) {
+  /** A detail about HTTP rules out the firewall. */
+  private static final Pattern CONNECTED = Pattern.compile("(?i)http|layer ?7");
+
   List<Problem> problems() {
     return IngressSpec.of(spec).servingAmong(spec.nodes()).stream()
         .flatMap(node -> problem(node).stream())
@@ -44,16 +48,29 @@ record TargetHealth(ClusterSpec spec, Predicate<NodeSpec> isReady, TraefikPods p
           "it is not a target of the load balancer",
           Message.of("Run %s.", mainstay("apply")));
     }
-    if ("unhealthy".equals(balancer.targets().get(NodeGroup.serverId(node)))) {
+    if (!"unhealthy".equals(balancer.targets().get(NodeGroup.serverId(node)))) {
+      return Optional.empty();
+    }
+    String detail = balancer.details().getOrDefault(NodeGroup.serverId(node), "");
+    String why =
+        "the health check of the load balancer fails, although Traefik is ready"
+            + (detail.isEmpty() ? "" : " (" + detail + ")");
+    if (CONNECTED.matcher(detail).find()) {
       return warning(
           node,
-          "the health check of the load balancer fails, although Traefik is ready",
+          why,
           Message.of(
-              "Allow the TCP ports 80, 443 and %s from %s in the firewall of the host. A"
-                  + " new node needs a few seconds.",
-              IngressSpec.HEALTH_PORT, String.join(", ", balancer.sources())));
+              "The load balancer can connect to the node. Check that `curl http://%s/ping` prints"
+                  + " OK, and compare that request with the health check at the provider.",
+              node.address().withPort(IngressSpec.HEALTH_PORT)));
     }
-    return Optional.empty();
+    return warning(
+        node,
+        why,
+        Message.of(
+            "Allow the TCP ports 80, 443 and %s from %s in the firewall of the host. A"
+                + " new node needs a few seconds.",
+            IngressSpec.HEALTH_PORT, String.join(", ", balancer.sources())));
   }
 
   private static Optional<Problem> warning(NodeSpec node, String why, Message advice) {

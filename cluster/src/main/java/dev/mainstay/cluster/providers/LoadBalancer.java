@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -18,6 +19,8 @@ import java.util.Optional;
  * @param addresses its public IP addresses
  * @param sources the addresses or networks from which it connects to the nodes
  * @param targets {@code healthy}, {@code unhealthy} or any other word, by the ID of the server
+ * @param details why the health check of a target fails, if the provider says so, by the ID of the
+ *     server
  * @param isComplete whether it has all listeners and networks of its order
  */
 public record LoadBalancer(
@@ -26,6 +29,7 @@ public record LoadBalancer(
     List<String> addresses,
     List<String> sources,
     Map<String, String> targets,
+    Map<String, String> details,
     boolean isComplete) {
   /** No file can set it. It is empty if the load balancer does not exist, or is not known. */
   public static final Setting<Optional<LoadBalancer>> KEY =
@@ -36,6 +40,8 @@ public record LoadBalancer(
     addresses = addresses.stream().sorted().toList();
     sources = sources.stream().sorted().toList();
     targets = Map.copyOf(targets);
+    // What an earlier release has remembered has no details.
+    details = Map.copyOf(Objects.requireNonNullElse(details, Map.of()));
     if (!addresses.stream().allMatch(text -> Address.parse(text).isPresent())
         || !sources.stream()
             .allMatch(text ->
@@ -56,6 +62,6 @@ public record LoadBalancer(
   public LoadBalancer withUnknownHealth() {
     Map<String, String> unknown = new HashMap<>(targets);
     unknown.replaceAll((_, _) -> "unknown");
-    return new LoadBalancer(id, monthly, addresses, sources, unknown, isComplete);
+    return new LoadBalancer(id, monthly, addresses, sources, unknown, Map.of(), isComplete);
   }
 }

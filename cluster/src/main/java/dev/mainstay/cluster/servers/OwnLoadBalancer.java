@@ -15,6 +15,7 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,17 +41,18 @@ public record OwnLoadBalancer(OwnServers servers) {
 
   /** What a new one would be. It has room for the additional server of a replacement. */
   public Offer offer() throws InterruptedException {
-    ClusterSpec file = servers.file();
-    int targets =
-        file.get(NodeGroups.KEY).groups().stream()
-                .filter(this::serves)
-                .mapToInt(NodeGroup::count)
-                .sum()
-            + 1;
     return api()
-        .offer(Prices.locations(file), targets)
-        .orElseThrow(
-            () -> unsupported("the provider offers no load balancer for " + targets + " targets"));
+        .offer(Prices.locations(servers.file()), targets())
+        .orElseThrow(() ->
+            unsupported("the provider offers no load balancer for " + targets() + " targets"));
+  }
+
+  private int targets() {
+    return servers.file().get(NodeGroups.KEY).groups().stream()
+            .filter(this::serves)
+            .mapToInt(NodeGroup::count)
+            .sum()
+        + 1;
   }
 
   /** Completes it, or creates the one that a plan has {@code priced}. Returns the change. */
@@ -64,7 +66,7 @@ public record OwnLoadBalancer(OwnServers servers) {
     }
     Offer offer = priced.isPresent() ? priced.get() : offer();
     if (!isDryRun) {
-      provide(offer);
+      offer = provideAnywhere(offer);
     }
     return Optional.of(
         balancer.isPresent()
@@ -94,6 +96,35 @@ public record OwnLoadBalancer(OwnServers servers) {
     ClusterSpec file = servers.file();
     return IngressSpec.of(file)
         .isServedBy(group.template(), NodeGroups.withoutServers(file).nodes());
+  }
+
+  /** Takes the next location while one is sold out, at no more than the price in the plan. */
+  private Offer provideAnywhere(Offer planned) throws InterruptedException {
+    List<String> locations = new ArrayList<>(Prices.locations(servers.file()));
+    for (Offer offer = planned; true; ) {
+      try {
+        provide(offer);
+        return offer;
+      } catch (Failure failure) {
+        if (failure.code() != ProviderError.SERVER_SOLD_OUT
+            || !locations.remove(offer.location())
+            || locations.isEmpty()) {
+          throw failure;
+        }
+        offer =
+            api()
+                .offer(locations, targets())
+                .filter(next -> !costsMore(next, planned))
+                .orElseThrow(() -> failure);
+      }
+    }
+  }
+
+  private static boolean costsMore(Offer offer, Offer planned) {
+    return planned
+        .monthly()
+        .filter(limit -> offer.monthly().filter(price -> price.compareTo(limit) <= 0).isEmpty())
+        .isPresent();
   }
 
   private void provide(Offer offer) throws InterruptedException {

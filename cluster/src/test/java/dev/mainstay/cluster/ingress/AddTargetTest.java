@@ -34,6 +34,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** w1 is a target of the load balancer, w2 is not, and w3 has not joined yet. */
 final class AddTargetTest {
@@ -62,7 +65,13 @@ final class AddTargetTest {
             LoadBalancer.KEY,
             Optional.of(
                 new LoadBalancer(
-                    "1", Optional.empty(), address, address, Map.of("id-w1", "unhealthy"), true)));
+                    "1",
+                    Optional.empty(),
+                    address,
+                    address,
+                    Map.of("id-w1", "unhealthy"),
+                    Map.of(),
+                    true)));
   }
 
   private static ClusterSpec applying(ClusterSpec spec) {
@@ -139,7 +148,7 @@ final class AddTargetTest {
   void theFirstTargetsOfAnIncompleteLoadBalancerDoNotWaitForTraefik() {
     ClusterSpec spec = applying(cluster("provider"));
     LoadBalancer empty =
-        new LoadBalancer("1", Optional.empty(), List.of(), List.of(), Map.of(), false);
+        new LoadBalancer("1", Optional.empty(), List.of(), List.of(), Map.of(), Map.of(), false);
     AddTarget waiting = (AddTarget) Plans.step(plan(spec), AddTarget.PHASE + "/w2").action();
     assertThat(waiting.timeout()).isPositive();
     assertThat(
@@ -147,6 +156,55 @@ final class AddTargetTest {
                     plan(spec.with(LoadBalancer.KEY, Optional.of(empty))), AddTarget.PHASE + "/w2")
                 .action())
         .isEqualTo(new AddTarget(waiting.node(), Duration.ZERO));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "'' | firewall",
+        "layer4_timeout | firewall",
+        "unexpected_http_status, HTTP status 400 | can connect",
+        "layer7_timeout | can connect"
+      })
+  void theAdviceForAnUnhealthyTargetFollowsItsDetail(String detail, String advice) {
+    List<String> address = List.of("10.77.0.250");
+    ClusterSpec spec =
+        cluster("provider")
+            .with(
+                LoadBalancer.KEY,
+                Optional.of(
+                    new LoadBalancer(
+                        "1",
+                        Optional.empty(),
+                        address,
+                        address,
+                        Map.of("id-w1", "unhealthy"),
+                        Map.of("id-w1", detail),
+                        true)));
+    TraefikPods pods =
+        new TraefikPods(
+            JsonMapper.shared()
+                .readTree(
+                    """
+                    {"items": [{"spec": {"nodeName": "%s"}, "status": {"conditions": [{"type": "Ready", "status": "True"}]}}]}
+                    """
+                        .formatted(spec.kubernetesName(spec.workers().getFirst()).value())));
+    assertThat(new TargetHealth(spec, _ -> true, pods).problems().getFirst().toString())
+        .contains("Traefik is ready", detail, advice);
+  }
+
+  @Test
+  void aLoadBalancerThatWasRememberedWithoutDetailsStillOpens() {
+    assertThat(
+            JsonMapper.shared()
+                .readValue(
+                    """
+                    {"id": "1", "monthly": 5, "addresses": ["192.0.2.1"], "sources": ["10.0.0.1"], "targets": {"7": "healthy"}, "isComplete": true}
+                    """,
+                    LoadBalancer.class)
+                .details())
+        .isEmpty();
   }
 
   @Test

@@ -80,8 +80,8 @@ record HetznerBalancers(StandIn account) {
         .forEach(service ->
             ((ObjectNode) service.at("/health_check/http"))
                 .put("tls", false)
-                .putNull("domain")
-                .putNull("response"));
+                .putNull("response")
+                .putIfAbsent("domain", none));
     return json.setAll(
         (ObjectNode)
             StandIn.JSON.valueToTree(
@@ -118,6 +118,12 @@ record HetznerBalancers(StandIn account) {
         "use_private_ip",
         true,
         "health_status",
-        Stream.of(80, 443).map(port -> Map.of("listen_port", port, "status", health)).toList());
+        Stream.of(80, 443)
+            .map(port -> {
+              ObjectNode check =
+                  StandIn.JSON.createObjectNode().put("listen_port", port).put("status", health);
+              return check.setAll(vm.healthFields);
+            })
+            .toList());
   }
 }

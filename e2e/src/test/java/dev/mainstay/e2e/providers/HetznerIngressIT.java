@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.servers.OwnLoadBalancer;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.servers.DestroyOperation;
 import java.io.IOException;
@@ -93,6 +94,60 @@ final class HetznerIngressIT {
     assertThat(balancers()).isEmpty();
     assertThat(user("\n  maxMonthly: 17", 1, "expose: provider").create()).isEmpty();
     assertThat(balancers()).hasSize(1);
+  }
+
+  private void sellOutBalancersIn(String locations) {
+    account.refusesRequest =
+        () ->
+            Optional.of(StandIn.Refusal.SOLD_OUT)
+                .filter(_ ->
+                    account
+                        .requests
+                        .getLast()
+                        .body()
+                        .matches(
+                            "(?=.*load_balancer_type).*\"location\":\"[" + locations + "]\".*"));
+  }
+
+  @Test
+  void aLoadBalancerTakesTheNextLocationIfOneIsSoldOut() throws Exception {
+    ControlMachine user = user("", 1, "expose: provider");
+    sellOutBalancersIn("ab");
+    assertThat(user.create()).contains("server-sold-out");
+    sellOutBalancersIn("a");
+    assertThat(user.create()).isEmpty();
+    assertThat(balancers()).singleElement().asString().contains("\"location\":\"b\"");
+  }
+
+  @Test
+  void aHealthCheckWithoutADomainGetsOne() throws Exception {
+    ControlMachine user = user("", 1, "expose: provider");
+    assertThat(user.create()).isEmpty();
+    balancers()
+        .getFirst()
+        .findParents("domain")
+        .forEach(http -> ((ObjectNode) http).remove("domain"));
+    assertThat(user.create()).isEmpty();
+    assertThat(balancers().getFirst().findValuesAsString("domain"))
+        .containsExactly("localhost", "localhost");
+    assertThat(user.creation().plan().plan().isEmpty()).isTrue();
+  }
+
+  @Test
+  void anUnhealthyTargetHasTheDetailOfItsCheck() throws Exception {
+    ControlMachine user = user("", 1, "expose: provider");
+    assertThat(user.create()).isEmpty();
+    assertThat(user.addTarget("w1")).isTrue();
+    account
+        .vms
+        .values()
+        .forEach(vm ->
+            vm.healthFields
+                .put("status", "unhealthy")
+                .put("detail", "unexpected_http_status")
+                .put("http_status_code", 400));
+    assertThat(new OwnLoadBalancer(user.servers()).find().orElseThrow().details().values())
+        .containsExactly("unexpected_http_status, HTTP status 400");
   }
 
   @Test

@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Mutable: an account behind an HTTP API on loopback. A subclass has the format of one provider.
@@ -48,6 +49,9 @@ public abstract class StandIn implements AutoCloseable {
     Map<String, String> labels = Map.of();
     JsonNode request = JSON.createObjectNode();
     boolean isRunning;
+
+    /** More fields for its health as a target of a load balancer. */
+    final ObjectNode healthFields = JSON.createObjectNode();
   }
 
   record Request(String method, String path, String query, String body) {

@@ -41,8 +41,11 @@ record CommandLoadBalancers(ProviderProgram program) implements LoadBalancers {
           "the load balancer " + text(found, "id") + " belongs to another cluster");
     }
     Map<String, String> targets = new HashMap<>();
-    items(found, "targets")
-        .forEach(target -> targets.put(text(target, "id"), text(target, "health")));
+    Map<String, String> details = new HashMap<>();
+    for (JsonNode target : items(found, "targets")) {
+      targets.put(text(target, "id"), text(target, "health"));
+      details.put(text(target, "id"), text(target, "detail"));
+    }
     return Optional.of(
         new LoadBalancer(
             text(found, "id"),
@@ -50,6 +53,7 @@ record CommandLoadBalancers(ProviderProgram program) implements LoadBalancers {
             CommandProvider.phrases(found.path("addresses")),
             CommandProvider.phrases(found.path("sources")),
             targets,
+            details,
             found.path("complete").asBoolean(true)));
   }
 

@@ -15,12 +15,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Load balancers that reach their targets through the private {@code network} of the cluster. */
 record HetznerLoadBalancers(HetznerApi api, Cidr network) implements LoadBalancers {
   private static final String COLLECTION = "load_balancers";
+
+  /** Without a domain, the health check has no Host header, which Go rejects in HTTP/1.1. */
+  private static final String HEALTH_DOMAIN = "localhost";
 
   @Override
   public Optional<Offer> offer(List<String> locations, int targets) throws InterruptedException {
@@ -119,7 +123,13 @@ record HetznerLoadBalancers(HetznerApi api, Cidr network) implements LoadBalance
             "retries",
             2,
             "http",
-            Map.of("path", order.healthPath(), "status_codes", List.of("200"))));
+            Map.of(
+                "domain",
+                HEALTH_DOMAIN,
+                "path",
+                order.healthPath(),
+                "status_codes",
+                List.of("200"))));
   }
 
   private static Optional<JsonNode> service(JsonNode balancer, int port) {
@@ -139,8 +149,25 @@ record HetznerLoadBalancers(HetznerApi api, Cidr network) implements LoadBalance
         .toList();
   }
 
+  private static String detail(JsonNode target) {
+    return target
+        .path("health_status")
+        .valueStream()
+        .filter(check ->
+            text(check, "status").equals("unhealthy")
+                && !text(check, "detail").matches("|unspecified"))
+        .map(check ->
+            text(check, "detail")
+                + (check.hasNonNull("http_status_code")
+                    ? ", HTTP status " + text(check, "http_status_code")
+                    : ""))
+        .distinct()
+        .collect(Collectors.joining("; "));
+  }
+
   private LoadBalancer balancer(JsonNode found) {
     Map<String, String> targets = new HashMap<>();
+    Map<String, String> details = new HashMap<>();
     for (JsonNode target : items(found, "targets")) {
       List<String> states =
           target.path("health_status").valueStream().map(one -> text(one, "status")).toList();
@@ -150,6 +177,7 @@ record HetznerLoadBalancers(HetznerApi api, Cidr network) implements LoadBalance
             states.contains("unhealthy")
                 ? "unhealthy"
                 : states.stream().findFirst().orElse("unknown"));
+        details.put(text(target, "server/id"), detail(target));
       }
     }
     return new LoadBalancer(
@@ -161,12 +189,15 @@ record HetznerLoadBalancers(HetznerApi api, Cidr network) implements LoadBalance
             .toList(),
         sources(found),
         targets,
+        details,
         IngressSpec.PORTS.stream()
             .allMatch(port ->
                 service(found, port)
                     .filter(service ->
                         service.path("proxyprotocol").asBoolean(false)
-                            && service.path("destination_port").asInt(0) == port)
+                            && service.path("destination_port").asInt(0) == port
+                            && service.at("/health_check/port").asInt(0) == IngressSpec.HEALTH_PORT
+                            && !text(service, "health_check/http/domain").isEmpty())
                     .isPresent()));
   }
 }
