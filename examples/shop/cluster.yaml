@@ -33,7 +33,9 @@ addons:
   local-storage: {}
   ingress:
     expose: provider
-    https: {email: ops@example.com, domains: [shop.example.com]}
+    https:
+      email: NAME@YOUR-DOMAIN
+      domains: [{name: shop.example.com, namespaces: [shop]}]
   cnpg:
     namespace: cnpg-system
     manifests: {url: "https://raw.githubusercontent.com/cloudnative-pg/cloudnative-pg/v1.31.0/releases/cnpg-1.31.0.yaml", sha256: 8c21ba315125dc9b32f7c7e91dd25afd417b13865d5d4b1fd924b3387a404520}

@@ -4,7 +4,7 @@ metadata:
   name: db
 spec:
   instances: 3
-  imageName: ghcr.io/cloudnative-pg/postgresql:17
+  imageName: ghcr.io/cloudnative-pg/postgresql:17-standard-trixie
   affinity: {podAntiAffinityType: required}
   storage: {size: 1Gi}
   # An order is acknowledged only after a second instance has it.

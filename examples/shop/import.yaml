@@ -10,7 +10,7 @@ spec:
       restartPolicy: OnFailure
       containers:
         - name: psql
-          image: ghcr.io/cloudnative-pg/postgresql:17
+          image: ghcr.io/cloudnative-pg/postgresql:17-standard-trixie
           command: [sh, -c, 'psql -q -v ON_ERROR_STOP=1 --single-transaction -f /backup/dump "$DATABASE_URL"']
           env:
             - {name: DATABASE_URL, valueFrom: {secretKeyRef: {name: db-app, key: uri}}}

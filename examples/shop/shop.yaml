@@ -55,14 +55,6 @@ metadata:
   name: shop
 spec:
   parentRefs: [{name: traefik, namespace: traefik, port: 443}]
+  hostnames: [shop.example.com]
   rules:
     - backendRefs: [{name: shop, port: 80}]
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: HTTPRoute
-metadata:
-  name: redirect
-spec:
-  parentRefs: [{name: traefik, namespace: traefik, port: 80}]
-  rules:
-    - filters: [{type: RequestRedirect, requestRedirect: {scheme: https, statusCode: 301}}]

@@ -53,7 +53,7 @@ echo "nameserver $services" > resolv.conf
 bash "$example/app/image.sh" shop.tar "$(go env GOARCH)"
 age-keygen -o etcd.key 2> /dev/null
 for file in database.yaml shop.yaml import.yaml; do
-  sed 's|ghcr.io/cloudnative-pg/postgresql:17|example.test/postgresql:15|' "$example/$file" > $file
+  sed 's|ghcr.io/cloudnative-pg/postgresql:17-standard-trixie|example.test/postgresql:15|; s|shop.example.com|shop.example.test|' "$example/$file" > $file
 done
 # With a tenth of a shared core, the operator is slow to start and to react.
 sed 's|ghcr.io/cloudnative-pg/cloudnative-pg:|example.test/cloudnative-pg:|; s|imagePullPolicy: Always|imagePullPolicy: IfNotPresent|
@@ -68,7 +68,8 @@ sed "s|^  hetzner: .*|  command: provider\n$id|
   s|recipient: .*|recipient: $(age-keygen -y etcd.key)|
   s|https://s3.example.com|http://$services:9000|
   s|{env: ETCD_S3_KEY}|etcd|; s|{env: VOLUMES_S3_KEY}|volumes|; s|{env: [A-Z3_]*}|playground|
-  s|shop.example.com]|shop.example.test], server: \"https://$services:14000/dir\", ca: pebble.pem|
+  s|shop.example.com|shop.example.test|
+  s|NAME@YOUR-DOMAIN|ops@example.test\n      server: https://$services:14000/dir\n      ca: pebble.pem|
   s|manifests: {url: .*|manifests: cnpg.yaml\n    images: [$operator, $postgres]|" "$example/cluster.yaml" > cluster.yaml
 printf '\n%s\n%s\n' 'host: {files: {/etc/resolv.conf: resolv.conf}}' "$own" >> cluster.yaml
 

@@ -238,4 +238,51 @@ final class AddonsE2E {
             + " pvc/data-web-0");
     CLUSTER.isHealthy();
   }
+
+  /** Nothing listens at the ACME server's address, so the order fails after the test challenge. */
+  @Test
+  @Tag("long")
+  @Order(7)
+  void aDomainRedirectsAndIsReservedAndItsChallengesReachTheMaster() throws IOException {
+    String address = CLUSTER.playground.hosts().getFirst().address().value();
+    CLUSTER.set("addons", "{ingress: {}}");
+    CLUSTER.succeeds("apply", "--yes");
+    CLUSTER.on(
+        "m1",
+        "echo '%s shop.example.test' >> /etc/hosts; systemd-run -q -u taken systemd-socket-activate -l 80 /bin/cat"
+            .formatted(address));
+    CLUSTER.set(
+        "addons",
+        "{ingress: {expose: nodes, https: {email: a@example.test, server:"
+            + " 'https://127.0.0.1:1/dir', domains: [{name: shop.example.test, namespaces:"
+            + " [shop]}]}}}");
+    assertThat(fails(10, "plan")).containsPattern("systemd\\S* listens on port 80");
+    CLUSTER.applyTwice();
+
+    assertThat(
+            Program.local(
+                "curl",
+                "-si",
+                "--noproxy",
+                "*",
+                "-d",
+                "item=tea",
+                "-H",
+                "Host: shop.example.test",
+                "http://" + address + "/orders"))
+        .contains(" 308 ", "Location: https://shop.example.test/orders");
+    assertThat(
+            CLUSTER.kubectl(
+                "create ingress foreign --rule 'shop.example.test/*=web:80' 2>&1 || true"))
+        .contains("reserves for other namespaces");
+    await()
+        .atMost(Duration.ofMinutes(4))
+        .pollInterval(Duration.ofSeconds(5))
+        .untilAsserted(() ->
+            assertThat(CLUSTER.status().path("problems").toString())
+                .contains(
+                    "ingress-port-taken",
+                    "https-certificate-failing",
+                    "127.0.0.1:1: connect: connection refused"));
+  }
 }

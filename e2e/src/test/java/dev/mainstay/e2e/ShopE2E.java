@@ -62,7 +62,7 @@ final class ShopE2E {
   @Order(1)
   void anEmptyAccountGetsASiteWithACertificateDespiteAWrongDomain() throws Exception {
     shop.edit("kubernetes: " + DefaultBundle.VERSION, "kubernetes: " + OLD_PATCH);
-    shop.edit("[" + Customer.DOMAIN, "[" + WRONG + ", " + CLASSIC + ", " + Customer.DOMAIN);
+    shop.edit("domains: [", "domains: [" + WRONG + ", " + CLASSIC + ", ");
     shop.edit("every: 1h\n    recipient", "every: 5m\n    recipient");
     Program.Result created = cluster.succeeds("apply", "--yes");
     String address = shop.address(BALANCER);
@@ -86,7 +86,11 @@ final class ShopE2E {
     shop.edit(WRONG + ", ", "");
     cluster.applyTwice();
     assertThat(shop.problems())
-        .noneMatch(problem -> problem.matches("(dns|https|ingress|load)-.*"));
+        .noneMatch(problem -> problem.matches("(dns|https|ingress|load|routes?)-.*"));
+    for (String domain : List.of(Customer.DOMAIN, CLASSIC)) {
+      assertThat(plainRequest(address, "POST /orders HTTP/1.0\r\nHost: " + domain + "\r\n\r\n"))
+          .contains(" 308 ", "Location: https://" + domain + "/orders");
+    }
     assertThat(shop.kubectl("get secrets,configmaps -A -o yaml"))
         .doesNotContain(
             "sesame", Base64.getEncoder().encodeToString(StandIn.TOKEN.getBytes(UTF_8)));
@@ -117,14 +121,16 @@ final class ShopE2E {
   }
 
   private static String plainRequestWithProxyHeader(String address) throws IOException {
+    return plainRequest(
+        address,
+        "PROXY TCP4 198.51.100.7 %s 1234 80\r\nGET / HTTP/1.0\r\nHost: plain.example.test\r\n\r\n"
+            .formatted(address));
+  }
+
+  private static String plainRequest(String address, String request) throws IOException {
     try (Socket socket = new Socket(InetAddress.ofLiteral(address), 80)) {
       socket.setSoTimeout(10_000);
-      socket
-          .getOutputStream()
-          .write(
-              "PROXY TCP4 198.51.100.7 %s 1234 80\r\nGET / HTTP/1.0\r\nHost: plain.example.test\r\n\r\n"
-                  .formatted(address)
-                  .getBytes(UTF_8));
+      socket.getOutputStream().write(request.getBytes(UTF_8));
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }
   }

@@ -43,12 +43,49 @@ public record IngressSpec(
    *
    * @param server the directory of an ACME server
    * @param ca the CA certificates to trust for that server
+   * @param rules by the name of the domain, unless they are the default
    */
-  public record Https(String email, List<String> domains, URI server, Optional<Path> ca) {
+  public record Https(
+      String email,
+      List<String> domains,
+      URI server,
+      Optional<Path> ca,
+      Map<String, DomainRules> rules) {
     public static final String LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
 
     public Https {
       domains = List.copyOf(domains);
+      Map<String, DomainRules> special = new TreeMap<>(rules);
+      special.values().removeIf(DomainRules.DEFAULT::equals);
+      rules = Collections.unmodifiableMap(special);
+    }
+
+    /** With the default rules for all domains. */
+    public Https(String email, List<String> domains, URI server, Optional<Path> ca) {
+      this(email, domains, server, ca, Map.of());
+    }
+
+    public DomainRules rulesOf(String domain) {
+      return rules.getOrDefault(domain, DomainRules.DEFAULT);
+    }
+
+    /** The domains that redirect HTTP to HTTPS. */
+    public List<String> redirected() {
+      return domains.stream().filter(domain -> rulesOf(domain).redirects()).toList();
+    }
+  }
+
+  /**
+   * How the requests for one domain are routed.
+   *
+   * @param redirects whether HTTP is redirected to HTTPS
+   * @param namespaces those whose routes may serve the domain; empty for all
+   */
+  public record DomainRules(boolean redirects, List<String> namespaces) {
+    public static final DomainRules DEFAULT = new DomainRules(true, List.of());
+
+    public DomainRules {
+      namespaces = namespaces.stream().distinct().sorted().toList();
     }
   }
 

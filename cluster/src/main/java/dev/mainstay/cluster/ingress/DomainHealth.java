@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.controller.acme.AcmeState;
 import dev.mainstay.controller.acme.Attempts;
 import dev.mainstay.controller.acme.DomainState;
+import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
@@ -19,13 +20,14 @@ import java.util.Optional;
  *
  * @param expected the public addresses; empty if they are not known
  */
-record DomainHealth(List<String> domains, List<String> expected, AcmeState state, Instant now) {
+record DomainHealth(IngressSpec.Https https, List<String> expected, AcmeState state, Instant now) {
   private static final Duration STALE = Duration.ofMinutes(15);
 
   List<Problem> problems() {
     List<Problem> problems = new ArrayList<>();
     Instant checked = Instant.ofEpochSecond(state.checked());
-    if (checked.plus(STALE).isBefore(now) || !state.domains().keySet().containsAll(domains)) {
+    if (checked.plus(STALE).isBefore(now)
+        || !state.domains().keySet().containsAll(https.domains())) {
       problems.add(
           Problem.warning(
               IngressError.HTTPS_NOT_CHECKED,
@@ -38,7 +40,7 @@ record DomainHealth(List<String> domains, List<String> expected, AcmeState state
                       + " run %s.",
                   mainstay("logs MASTER mainstay"))));
     }
-    for (String name : domains) {
+    for (String name : https.domains()) {
       DomainState domain = state.domains().get(name);
       if (domain != null) {
         record(name, domain).ifPresent(problems::add);
@@ -60,7 +62,8 @@ record DomainHealth(List<String> domains, List<String> expected, AcmeState state
               "does not resolve on the masters: " + domain.lookupError(),
               "Create DNS records for "
                   + wanted
-                  + ". If they exist, check the nameservers of the masters."));
+                  + ". If they exist, check the nameservers of the masters. A master that cannot"
+                  + " reach the nameservers of the domain may see a new record an hour late."));
     }
     List<String> found = domain.addresses().stream().map(PublicAddresses::canonical).toList();
     List<String> foreign = found.stream().filter(address -> !expected.contains(address)).toList();
@@ -89,13 +92,33 @@ record DomainHealth(List<String> domains, List<String> expected, AcmeState state
   private Optional<Problem> certificate(String name, DomainState domain) {
     Attempts attempts = domain.attempts();
     Instant expires = Instant.ofEpochSecond(domain.expires());
+    if (domain.keepsOther()) {
+      return Optional.of(
+          Problem.warning(
+              IngressError.HTTPS_CERTIFICATE_KEPT,
+              name,
+              "keeps a certificate that "
+                  + https.server().getHost()
+                  + " has not issued, and that expires at "
+                  + expires,
+              "If `server` is a staging server, change it back, because nothing renews this"
+                  + " certificate. Any other server replaces it when it is due, or after `kubectl"
+                  + " -n traefik annotate secret tls-"
+                  + name
+                  + " mainstay.dev/acme-server-`."));
+    }
+    String meanwhile =
+        expires.isBefore(now) && https.rulesOf(name).redirects()
+            ? " Until then, visitors get a certificate error, unless you set `redirect: false` for"
+                + " this domain."
+            : "";
     if (attempts.error().isEmpty()) {
       return Optional.of(
               Problem.warning(
                   IngressError.HTTPS_CERTIFICATE_PENDING,
                   name,
                   "has no valid certificate yet",
-                  "A master is ordering one. Check again in a few minutes."))
+                  "A master is ordering one. Check again in a few minutes." + meanwhile))
           .filter(_ -> expires.isBefore(now));
     }
     String subject =
@@ -108,11 +131,12 @@ record DomainHealth(List<String> domains, List<String> expected, AcmeState state
             IngressError.HTTPS_CERTIFICATE_FAILING,
             name,
             subject + ": " + attempts.error(),
-            "Fix the cause. The masters try again at %s%s."
+            "Fix the cause. The masters try again at %s%s.%s"
                 .formatted(
                     Instant.ofEpochSecond(attempts.next()),
                     attempts.awaitsRoute()
                         ? ", or as soon as the name reaches the cluster on port 80"
-                        : "")));
+                        : "",
+                    meanwhile)));
   }
 }

@@ -19,11 +19,15 @@ import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.pipeline.StatusProbe;
+import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.controller.acme.AcmeState;
 import dev.mainstay.engine.Disruption;
+import dev.mainstay.engine.Plan;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.IngressSpec;
@@ -35,12 +39,16 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The keys {@code expose} and {@code https} of the add-on {@code ingress}. */
+/** The keys {@code expose} and {@code https} of the add-on {@code ingress}, and its routes. */
 public final class IngressFeature implements Feature {
   private static final String LEAVE = "ingress/leave";
   private static final String RETURN = "ingress/return";
+  private static final ApiRequest REDIRECT =
+      ApiRequest.get(
+          "/apis/traefik.io/v1alpha1/namespaces/traefik/ingressroutes/redirect-to-https");
 
   @Override
   public NodeFiles files(ClusterSpec spec) {
@@ -71,17 +79,41 @@ public final class IngressFeature implements Feature {
 
   @Override
   public List<Problem> assess(ClusterState cluster) {
-    return PublicAddresses.awaitsBalancer(cluster.spec())
-        ? List.of(
-            Problem.warning(
-                IngressError.LOAD_BALANCER_UNKNOWN,
-                "addons.ingress.expose",
-                "the load balancer is missing or incomplete, or the provider could not be queried",
-                Message.of(
-                    "Run %s while the provider is available. Until then, Mainstay changes no"
-                        + " add-on.",
-                    mainstay("apply"))))
-        : List.of();
+    List<Problem> problems = new ArrayList<>(HostPorts.problems(cluster.spec(), cluster.facts()));
+    IngressSpec.of(cluster.spec()).https().flatMap(HttpsWarnings::contact).ifPresent(problems::add);
+    if (PublicAddresses.awaitsBalancer(cluster.spec())) {
+      problems.add(
+          Problem.warning(
+              IngressError.LOAD_BALANCER_UNKNOWN,
+              "addons.ingress.expose",
+              "the load balancer is missing or incomplete, or the provider could not be queried",
+              Message.of(
+                  "Run %s while the provider is available. Until then, Mainstay changes no"
+                      + " add-on.",
+                  mainstay("apply"))));
+    }
+    return problems;
+  }
+
+  @Override
+  public List<Problem> review(Hosts hosts, PlanInput input, Plan<Action> plan)
+      throws InterruptedException {
+    Optional<Problem> warning =
+        input
+            .facts()
+            .recorded()
+            .flatMap(before -> IngressSpec.of(before).https())
+            .flatMap(before ->
+                IngressSpec.of(input.spec())
+                    .https()
+                    .flatMap(after -> HttpsWarnings.firstRedirect(before, after)));
+    try {
+      return warning.isPresent() && api(hosts, input.spec(), input.facts()).find(REDIRECT).isEmpty()
+          ? List.of(warning.get())
+          : List.of();
+    } catch (Failure unknown) {
+      return List.of(Queries.unchecked("addons.ingress.https", "the redirect to HTTPS"));
+    }
   }
 
   @Override
@@ -146,8 +178,7 @@ public final class IngressFeature implements Feature {
   @Override
   public StatusProbe statusProbe(Hosts hosts, Clock clock) {
     return (cluster, _) -> {
-      if (IngressSpec.of(cluster.spec()).equals(IngressSpec.NONE)
-          || cluster.facts().api().isEmpty()) {
+      if (!cluster.spec().has(BuiltInAddon.INGRESS) || cluster.facts().api().isEmpty()) {
         return new StatusProbe.Findings(List.of());
       }
       try {
@@ -159,11 +190,18 @@ public final class IngressFeature implements Feature {
     };
   }
 
+  private static KubeClient api(Hosts hosts, ClusterSpec spec, ClusterFacts facts) {
+    return KubeClient.checking(
+        "the ingress", new RemoteScripts(hosts), Observe.ready(spec, facts.hosts()));
+  }
+
   private static List<Problem> problems(
       Hosts hosts, ClusterSpec spec, ClusterFacts facts, Instant now) throws InterruptedException {
-    KubeClient api =
-        KubeClient.checking(
-            "the ingress", new RemoteScripts(hosts), Observe.ready(spec, facts.hosts()));
+    KubeClient api = api(hosts, spec, facts);
+    List<Problem> routes = new CheckRoutes(api, IngressSpec.of(spec).https()).problems();
+    if (IngressSpec.of(spec).equals(IngressSpec.NONE)) {
+      return routes;
+    }
     List<ApiResponse> responses =
         api.read(List.of(TraefikPods.QUERY, ApiRequest.get(AcmeState.PATH)));
     List<Problem> problems =
@@ -181,9 +219,9 @@ public final class IngressFeature implements Feature {
               responses.getLast().isNotFound()
                   ? AcmeState.NONE
                   : AcmeState.of(api.require(responses.getLast()));
-          problems.addAll(
-              new DomainHealth(https.domains(), PublicAddresses.of(spec), state, now).problems());
+          problems.addAll(new DomainHealth(https, PublicAddresses.of(spec), state, now).problems());
         });
+    problems.addAll(routes);
     return problems;
   }
 }

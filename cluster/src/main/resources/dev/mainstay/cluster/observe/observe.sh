@@ -206,8 +206,9 @@ if [ ! -f /etc/mainstay/stage ] || [ "$(< /etc/mainstay/stage)" != provisioned ]
   grep -hsqE '^ *Unattended-Upgrade::Automatic-Reboot +"?(true|1|yes)' /etc/apt/apt.conf.d/* && say hazard "reboots-itself unattended-upgrades"
   grep -sqE '^ *reboot *= *when-' /etc/dnf/automatic.conf && ls /etc/systemd/system/*.wants/dnf*automatic*.timer > /dev/null 2>&1 && say hazard "reboots-itself dnf-automatic"
 fi
-# whoever listens matters only where a node is yet to be made
-[ -e /etc/mainstay/stage ] || listeners | sed 's/^/listens /' | sort -u
+# Finding the programs is slow. On a node, they matter only if one has a port of the ingress.
+[ -e /etc/mainstay/stage ] && taken=$(ss -Hltn 'sport = :80 or sport = :443 or sport = :10254' 2> /dev/null) && [ -z "$taken" ] ||
+  listeners | sed 's/^/listens /' | sort -u
 
 # "blocks=" lists the digests of hosts blocks that the caller has. Such a block is not sent again: "BEFORE SHA256 AFTER"
 hosts_around_known_block() {

@@ -39,6 +39,22 @@ final class ObserveNetworkIT extends ScriptSandbox {
   }
 
   @Test
+  void aNodeShowsItsListenersOnlyIfOneHasAPortOfTheIngress() throws Exception {
+    Result result =
+        sandbox(
+            """
+            mkdir -p /etc/mainstay
+            echo provisioned > /etc/mainstay/stage
+            listen 127.0.0.1:7443
+            %1$s 0 | grep -c '^listens ' || true
+            listen 127.0.0.1:80
+            %1$s 0 | grep -c '^listens 80 [a-z]'
+            """
+                .formatted(script("observe/observe")));
+    assertThat(result.out()).as(result.err()).isEqualTo("0\n1\n");
+  }
+
+  @Test
   void aNodesSecondAddressIsOneOnItsOwnInterface() throws Exception {
     Result result =
         sandbox(

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -19,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Mutable: one run of the agent on a master.
@@ -79,21 +77,24 @@ public final class AcmeAgent {
     boolean wasInterrupted = state.busyUntil() != 0;
     Map<String, DomainState> domains = new HashMap<>();
     List<String> due = new ArrayList<>();
+    Map<String, Lookup> lookups = Lookup.all(settings.domains(), AuthoritativeDns.ofHost());
     for (String domain : settings.domains()) {
-      Optional<AcmeStore.Stored> stored = store.certificate(domain);
-      boolean isDue =
-          stored
-              .filter(
-                  one -> one.server().equals(settings.server()) && !one.certificate().isDue(now()))
-              .isEmpty();
+      Optional<StoredCertificate> stored = store.certificate(domain);
+      boolean isDue = stored.map(one -> one.isDue(settings.server(), now())).orElse(true);
       Attempts attempts =
           Optional.ofNullable(state.domains().get(domain))
               .filter(_ -> isDue && state.account().equals(settings.account()))
               .map(DomainState::attempts)
               .orElse(Attempts.NONE);
+      Lookup lookup = requireNonNull(lookups.get(domain));
       domains.put(
           domain,
-          lookUp(domain, stored.map(one -> one.certificate().notAfter()).orElse(0L), attempts));
+          new DomainState(
+              lookup.addresses(),
+              lookup.error(),
+              stored.map(one -> one.certificate().notAfter()).orElse(0L),
+              !isDue && !stored.orElseThrow().server().equals(settings.server()),
+              attempts));
       if (isDue && attempts.mayTest(now())) {
         due.add(domain);
       }
@@ -131,7 +132,7 @@ public final class AcmeAgent {
     Optional<String> unrouted =
         domain.addresses().isEmpty()
             ? Optional.of("the name does not resolve")
-            : new RouteCheck(lego.listener()).failure(name);
+            : new RouteCheck(lego.listener()).failure(name, domain.addresses());
     if (!domain.attempts().mayOrder(now(), unrouted.isEmpty())) {
       record(name, domain.attempts().notRouted(now(), unrouted.orElse("")));
       return;
@@ -162,7 +163,9 @@ public final class AcmeAgent {
     write(
         state.with(
             name,
-            one -> new DomainState(one.addresses(), one.lookupError(), issued.notAfter(), after)));
+            one ->
+                new DomainState(
+                    one.addresses(), one.lookupError(), issued.notAfter(), false, after)));
   }
 
   private Optional<String> order(String name) throws IOException, InterruptedException {
@@ -190,26 +193,6 @@ public final class AcmeAgent {
 
   private DomainState domain(String name) {
     return requireNonNull(state.domains().get(name));
-  }
-
-  private static DomainState lookUp(String domain, long expires, Attempts attempts) {
-    try {
-      return new DomainState(
-          Stream.of(InetAddress.getAllByName(domain))
-              .map(InetAddress::getHostAddress)
-              .distinct()
-              .sorted()
-              .toList(),
-          "",
-          expires,
-          attempts);
-    } catch (UnknownHostException unknown) {
-      return new DomainState(
-          List.of(),
-          String.valueOf(unknown.getMessage()).replace(domain + ": ", ""),
-          expires,
-          attempts);
-    }
   }
 
   private static long now() {

@@ -29,9 +29,6 @@ final class AcmeStore {
   private final NodeClient api;
   private String stateVersion = "";
 
-  /** A certificate in its Secret, and the ACME server that has issued it. */
-  record Stored(IssuedCertificate certificate, String server) {}
-
   AcmeStore(NodeClient api) {
     this.api = api;
   }
@@ -61,12 +58,12 @@ final class AcmeStore {
                 ""));
   }
 
-  Optional<Stored> certificate(String domain) {
+  Optional<StoredCertificate> certificate(String domain) {
     return api.find(CORE + "secrets/" + secretOf(domain))
         .flatMap(secret ->
             IssuedCertificate.of(data(secret, "tls.crt"))
                 .map(certificate ->
-                    new Stored(
+                    new StoredCertificate(
                         certificate,
                         secret.at("/metadata/annotations").path(SERVER).asString(""))));
   }

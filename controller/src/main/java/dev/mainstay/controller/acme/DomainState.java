@@ -10,9 +10,14 @@ import java.util.List;
  * @param addresses what it resolves to, sorted
  * @param lookupError why it has no addresses; otherwise empty
  * @param expires when its certificate expires, in seconds since 1970; 0 without one
+ * @param keepsOther whether it keeps a certificate that the configured server has not issued
  */
 public record DomainState(
-    List<String> addresses, String lookupError, long expires, Attempts attempts) {
+    List<String> addresses,
+    String lookupError,
+    long expires,
+    boolean keepsOther,
+    Attempts attempts) {
   public DomainState {
     addresses = List.copyOf(addresses);
     requireNonNull(lookupError);
@@ -20,6 +25,6 @@ public record DomainState(
   }
 
   DomainState with(Attempts others) {
-    return new DomainState(addresses, lookupError, expires, others);
+    return new DomainState(addresses, lookupError, expires, keepsOther, others);
   }
 }

@@ -3,15 +3,14 @@ package dev.mainstay.controller.acme;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,40 +23,48 @@ record RouteCheck(InetSocketAddress listener) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * Why {@code site}, a host with an optional port, does not reach the listener; empty if it does.
+   * Why a request for {@code domain} does not reach the listener; empty if it does. It goes to one
+   * of {@code addresses}, because the resolver of this master may not have them yet.
    */
-  Optional<String> failure(String site) throws IOException, InterruptedException {
+  Optional<String> failure(String domain, List<String> addresses)
+      throws IOException, InterruptedException {
     String token = "mainstay-" + UUID.randomUUID();
-    HttpRequest request =
-        HttpRequest.newBuilder(
-                URI.create("http://" + site + "/.well-known/acme-challenge/" + token))
-            .timeout(TIMEOUT)
-            .build();
+    List<String> ipv4First =
+        addresses.stream().sorted(Comparator.comparing(address -> address.contains(":"))).toList();
     String why = "";
-    try (ServerSocket server = new ServerSocket();
-        HttpClient client =
-            HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .build()) {
+    try (ServerSocket server = new ServerSocket()) {
       server.setReuseAddress(true);
       server.bind(listener);
       AtomicBoolean isReached = new AtomicBoolean();
       Thread.startVirtualThread(() -> answer(server, token, isReached));
       for (int attempt = 0; attempt < ATTEMPTS && !isReached.get(); attempt++) {
         Thread.sleep(Duration.ofSeconds(1));
-        try {
-          HttpResponse<InputStream> response =
-              client.send(request, HttpResponse.BodyHandlers.ofInputStream());
-          response.body().close();
-          why = "it responds with the HTTP status " + response.statusCode();
-        } catch (IOException failed) {
-          why = "it does not respond on port 80";
-        }
+        why = request(ipv4First.get(attempt % ipv4First.size()), domain, token);
       }
       return isReached.get()
           ? Optional.empty()
           : Optional.of("a test challenge did not reach the cluster, because " + why);
+    }
+  }
+
+  /** Describes the response. */
+  private static String request(String address, String domain, String token) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(
+          new InetSocketAddress(InetAddress.ofLiteral(address), 80), (int) TIMEOUT.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
+      socket
+          .getOutputStream()
+          .write(
+              "GET /.well-known/acme-challenge/%s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
+                  .formatted(token, domain)
+                  .getBytes(UTF_8));
+      String start = new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), UTF_8);
+      return start.matches("HTTP/1[.][01] \\d{3}")
+          ? "it responds with the HTTP status " + start.substring(start.indexOf(' ') + 1)
+          : "it does not respond with HTTP on port 80";
+    } catch (IOException failed) {
+      return "it does not respond on port 80";
     }
   }
 

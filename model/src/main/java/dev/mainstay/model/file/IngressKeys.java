@@ -7,6 +7,7 @@ import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.IngressSpec;
+import dev.mainstay.model.IngressSpec.DomainRules;
 import dev.mainstay.model.IngressSpec.Exposure;
 import dev.mainstay.model.IngressSpec.Https;
 import dev.mainstay.model.NodeSpec;
@@ -15,10 +16,13 @@ import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
 
 /** Declares and reads the keys that only the built-in add-on {@code ingress} has. */
 record IngressKeys(YamlFile yaml, Fields fields) {
@@ -32,36 +36,71 @@ record IngressKeys(YamlFile yaml, Fields fields) {
 
   private static final String HTTPS_EXAMPLE = "email: ops@example.com, domains: [shop.example.com]";
 
+  private static final List<Key<Map.Entry<String, DomainRules>>> DOMAIN_KEYS =
+      List.of(
+          key("name", Type.STRING, "The DNS name.")
+              .required()
+              .example(domain("name: shop.example.com"))
+              .onChange("The new name gets a certificate.")
+              .storedAs(Map.Entry::getKey),
+          key(
+                  "redirect",
+                  Type.BOOLEAN,
+                  "Whether HTTP requests for this name are [redirected to"
+                      + " HTTPS](../tasks/publish.md#the-redirect-to-https).")
+              .byDefault(true)
+              .example(domain("name: shop.example.com, redirect: false"))
+              .onChange("Traefik applies it without a restart. Browsers remember a redirect.")
+              .storedAs(domain -> domain.getValue().redirects()),
+          key(
+                  "namespaces",
+                  Type.listOf("list of namespaces", Type.DNS_LABEL),
+                  "The only namespaces [whose routes may serve this"
+                      + " name](../tasks/publish.md#reserve-a-domain-for-namespaces).")
+              .defaultRule("All namespaces.")
+              .example(domain("name: shop.example.com, namespaces: [shop]"))
+              .onChange(
+                  "The API server rejects new and changed routes of other namespaces. `mainstay"
+                      + " status` reports existing ones that still serve the name.")
+              .storedAs(domain -> domain.getValue().namespaces()));
+
   private static final List<Key<Https>> HTTPS =
       List.of(
           key(
                   "email",
                   Type.matching("email address", "^[A-Za-z0-9._+-]+@[A-Za-z0-9.-]+$"),
                   "The contact of the ACME account. By setting it, you accept the terms of service"
-                      + " of the ACME server.")
+                      + " of the ACME server. Let's Encrypt rejects addresses at example.com.")
               .required()
               .example(https(""))
               .onChange("An existing account keeps its contact.")
               .storedAs(Https::email),
           key(
                   "domains",
-                  Type.listOf("list of DNS names", Type.STRING),
+                  Type.listOf(
+                      "list of DNS names or mappings",
+                      Type.either(Type.STRING, Type.mapping(DOMAIN_KEYS))),
                   "At most "
                       + MAX_DOMAINS
-                      + " names, without wildcards. Each gets its own certificate.")
+                      + " names, without wildcards. Each gets its own certificate, and redirects"
+                      + " HTTP to HTTPS.")
               .required()
               .example(https(""))
               .onChange(
                   "A new name gets a certificate. The Secret of a removed name is kept, but is no"
                       + " longer used or renewed.")
-              .storedAs(Https::domains),
+              .storedAs(IngressKeys::storedDomains),
           key(
                   "server",
                   Type.matching("HTTPS URL", "^https://"),
                   "The directory of the ACME server.")
               .byDefault(Https.LETS_ENCRYPT)
               .example(https(", server: \"https://acme.example.com/directory\""))
-              .onChange("All certificates are replaced with ones from the new server.")
+              .onChange(
+                  "Certificates from a staging server are replaced immediately, and others when"
+                      + " they are due. A [staging"
+                      + " server](../tasks/publish.md#try-the-staging-server) never replaces a"
+                      + " valid certificate.")
               .storedAs(https -> https.server().toString()),
           key(
                   "ca",
@@ -114,6 +153,21 @@ record IngressKeys(YamlFile yaml, Fields fields) {
     return "addons:\n  ingress:\n    https: {" + HTTPS_EXAMPLE + more + "}";
   }
 
+  private static String domain(String keys) {
+    return "addons:\n  ingress:\n    https:\n      email: ops@example.com\n      domains: [{"
+        + keys
+        + "}]";
+  }
+
+  private static List<Object> storedDomains(Https https) {
+    return https.domains().stream()
+        .<Object>map(name ->
+            https.rules().containsKey(name)
+                ? Key.write(DOMAIN_KEYS, Map.entry(name, https.rulesOf(name)))
+                : name)
+        .toList();
+  }
+
   IngressSpec read(Section entries) {
     IngressSpec ingress =
         new IngressSpec(
@@ -158,23 +212,24 @@ record IngressKeys(YamlFile yaml, Fields fields) {
   private Optional<Https> https(Value mapping, Section https) {
     Optional<String> email =
         fields
-            .required(mapping, https, "email", "ops@example.com")
+            .required(mapping, https, "email", "NAME@YOUR-DOMAIN")
             .flatMap(_ -> https.text("email"));
-    List<String> domains =
+    Map<String, DomainRules> domains =
         fields
             .required(mapping, https, "domains", "[shop.example.com]")
             .map(this::domains)
-            .orElse(List.of());
+            .orElse(Map.of());
     URI server =
         https
             .get("server")
             .flatMap(value -> fields.url(value, "https", Https.LETS_ENCRYPT))
             .orElse(URI.create(Https.LETS_ENCRYPT));
     Optional<Path> ca = https.get("ca").flatMap(fields::file);
-    return email.map(contact -> new Https(contact, domains, server, ca));
+    return email.map(
+        contact -> new Https(contact, List.copyOf(domains.keySet()), server, ca, domains));
   }
 
-  private List<String> domains(Value list) {
+  private Map<String, DomainRules> domains(Value list) {
     List<Value> items = fields.oneOrMore(list);
     if (items.isEmpty() || items.size() > MAX_DOMAINS) {
       yaml.error(
@@ -183,10 +238,43 @@ record IngressKeys(YamlFile yaml, Fields fields) {
           "must have between 1 and " + MAX_DOMAINS + " names",
           "For more names, install cert-manager.");
     }
-    return items.stream().flatMap(item -> domain(item).stream()).distinct().toList();
+    Map<String, DomainRules> domains = new LinkedHashMap<>();
+    for (Value item : items) {
+      Section entries =
+          item.node() instanceof MappingNode
+              ? Section.of(yaml, item, DOMAIN_KEYS)
+              : Section.shorthand(yaml, "name", item, DOMAIN_KEYS);
+      DomainRules rules =
+          new DomainRules(
+              entries.bool("redirect").orElse(true),
+              entries.get("namespaces").map(this::namespaces).orElse(List.of()));
+      Optional<String> name =
+          fields.required(item, entries, "name", "shop.example.com").flatMap(this::name);
+      if (name.isPresent() && !domains.computeIfAbsent(name.get(), _ -> rules).equals(rules)) {
+        yaml.error(
+            ClusterFileError.INVALID_VALUE,
+            item,
+            name.get() + " is listed twice with different settings",
+            "Remove one of the two entries.");
+      }
+    }
+    return domains;
   }
 
-  private Optional<String> domain(Value item) {
+  private List<String> namespaces(Value list) {
+    List<Value> items = fields.oneOrMore(list);
+    List<String> names = items.stream().flatMap(item -> yaml.text(item).stream()).toList();
+    if (items.isEmpty() || !names.stream().allMatch(Type.DNS_LABEL::accepts)) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          list,
+          "must list the names of namespaces",
+          "Write a list such as [shop]. To allow all namespaces, remove the key.");
+    }
+    return names;
+  }
+
+  private Optional<String> name(Value item) {
     Optional<String> name =
         yaml.text(item).map(text -> text.toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""));
     if (name.isPresent() && !DOMAIN.matcher(name.get()).matches()) {

@@ -112,7 +112,7 @@ public record BuiltInChart(Map<String, String> files, String values, String prer
       return objects + resource("local-storage/backups.yaml");
     }
     if (addon == BuiltInAddon.INGRESS && IngressSpec.of(spec).https().isPresent()) {
-      return objects + resource("ingress/acme.yaml");
+      return objects + resource("ingress/acme.yaml") + resource("ingress/domains.yaml");
     }
     if (addon != BuiltInAddon.LOAD_BALANCER || !spec.get(FailoverKeys.FAILOVER).isFast()) {
       return objects;

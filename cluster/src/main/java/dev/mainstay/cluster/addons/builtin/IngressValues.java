@@ -33,7 +33,13 @@ final class IngressValues {
             List.of(new TreeMap<>(Map.of("operator", "Exists", "effect", "NoSchedule"))));
       }
     }
-    ingress.https().ifPresent(https -> values.put("acme", acme(https)));
+    ingress
+        .https()
+        .ifPresent(https -> {
+          values.put("acme", acme(https));
+          values.put("redirected", https.redirected());
+          values.put("reserved", reserved(https));
+        });
     return values;
   }
 
@@ -59,6 +65,14 @@ final class IngressValues {
                   IngressSpec.HEALTH_PORT)));
     }
     return values;
+  }
+
+  /** The namespaces of each domain that names some. */
+  private static Map<String, List<String>> reserved(IngressSpec.Https https) {
+    Map<String, List<String>> namespaces = new TreeMap<>();
+    https.rules().forEach((domain, rules) -> namespaces.put(domain, rules.namespaces()));
+    namespaces.values().removeIf(List::isEmpty);
+    return namespaces;
   }
 
   private static Map<String, Object> acme(IngressSpec.Https https) {

@@ -26,6 +26,9 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-view: "true"}
 rules:
 - {apiGroups: [gateway.networking.k8s.io], resources: [httproutes, grpcroutes], verbs: [get, list, watch]}
+{{- /* Traefik does not start with an unknown flag, or if this one contradicts its deprecated predecessor. */}}
+{{- $version := regexFind ":v[0-9]+[.][0-9]+[.][0-9]+" (index .Values.images $name) | trimPrefix ":" | default "0.0.0" }}
+{{- $deletesAliases := and (semverCompare ">=3.7.12" $version) (not (join " " .Values.extraArgs | lower | contains "underscoreheadersstrategy")) }}
 {{- $exposed := .Values.exposed }}
 {{- $balancer := ($exposed).balancer }}
 {{- if not $exposed }}
@@ -76,6 +79,12 @@ spec:
             - --entryPoints.{{ . }}.asDefault=true
             # MetalLB and kube-proxy use a terminating pod until it has failed three readiness probes. It must keep serving for longer than that.
             - --entryPoints.{{ . }}.transport.lifeCycle.requestAcceptGraceTimeout={{ if $balancer }}15s{{ else }}10s{{ end }}
+            # This limits a whole request, including its body. The default of one minute cuts off slow uploads.
+            - --entryPoints.{{ . }}.transport.respondingTimeouts.readTimeout=1h
+            {{- if $deletesAliases }}
+            # Many applications cannot tell a client's X_Forwarded_For from Traefik's X-Forwarded-For.
+            - --entryPoints.{{ . }}.http.aliasHeadersStrategy=delete
+            {{- end }}
             {{- end }}
             {{- if $balancer }}
             # A load balancer may also send the header with its health checks.
@@ -96,7 +105,13 @@ spec:
             - --providers.kubernetesGateway.statusAddress.service.namespace={{ .Release.Namespace }}
             - --providers.kubernetesGateway.statusAddress.service.name={{ $name }}
             {{- end }}
+            # Otherwise, an Ingress without endpoints disappears, and another route gets its requests.
+            - --providers.kubernetesIngress.allowEmptyServices=true
             - --providers.kubernetesCRD=true
+            {{- if .Values.acme }}
+            # A starting Traefik may read the users' routes before the redirects. It disables a route until its middleware exists.
+            - --entryPoints.web.http.middlewares={{ .Release.Namespace }}-await-redirects@kubernetescrd
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
@@ -132,6 +147,14 @@ spec:
   selector: {app.kubernetes.io/name: {{ $name }}}
   ports: [{name: web, port: 80, targetPort: web}, {name: websecure, port: 443, targetPort: websecure}]
 ---
+# It does nothing. It also exists without `https`, because the old pods need it while that key is removed.
+apiVersion: traefik.io/v1alpha1
+kind: Middleware
+metadata:
+  name: await-redirects
+spec:
+  chain: {}
+---
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
 metadata:
@@ -162,5 +185,12 @@ spec:
       port: 443
       hostname: {{ quote . }}
       tls: {certificateRefs: [{name: tls-{{ . }}}]}
+      {{- with get $.Values.reserved . }}
+      allowedRoutes:
+        namespaces:
+          from: Selector
+          selector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }}}]}
+      {{- else }}
       allowedRoutes: {namespaces: {from: All}}
+      {{- end }}
     {{- end }}
