@@ -13,6 +13,7 @@ openssl openssl=openssl
 apt apt-get=apt /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring
 qemu qemu-aarch64-static=qemu-user-static
 xfs mkfs.xfs=xfsprogs
+wireguard wg=wireguard-tools wireguard-go=wireguard-go
 node-programs pgrep=procps ip=iproute2
 root pgrep=procps ip=iproute2 socat=socat nft=nftables iptables=iptables openssl=openssl curl=curl wget=wget python3=python3'
 

@@ -17,6 +17,7 @@ import dev.mainstay.cluster.network.firewall.FirewallFeature;
 import dev.mainstay.cluster.network.pods.PodNetworkFeature;
 import dev.mainstay.cluster.network.policies.PoliciesFeature;
 import dev.mainstay.cluster.network.virtualip.VirtualIpFeature;
+import dev.mainstay.cluster.network.wireguard.WireGuardFeature;
 import dev.mainstay.cluster.nodes.cloud.CloudFeature;
 import dev.mainstay.cluster.nodes.data.NodeDataFeature;
 import dev.mainstay.cluster.nodes.labels.LabelsFeature;
@@ -82,7 +83,8 @@ public final class Features {
           new NodeRepairFeature(),
           new ServersFeature(),
           new ServerRemovalFeature(),
-          new IngressFeature());
+          new IngressFeature(),
+          new WireGuardFeature());
 
   private Features() {}
 

@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.adoption.release.ReleaseCluster;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
+import dev.mainstay.cluster.network.wireguard.StopEncrypting;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.Message;
@@ -44,7 +45,10 @@ public final class ReleaseOperation extends SinglePlanOperation {
         Optional.of(
             "This stops the etcd backups and the automatic certificate renewal of cluster "
                 + cluster.spec().name()
-                + ".");
+                + "."
+                + (plan.steps().stream().anyMatch(step -> step.action() instanceof StopEncrypting)
+                    ? " Its pods then send their traffic between nodes in clear text."
+                    : ""));
     return PreparedPlan.of(
         new Proposal(cluster.spec(), plan, List.of(), List.of(), List.of(), danger, wording),
         (listeners, stop) -> release.run(plan, listeners, stop));

@@ -10,6 +10,7 @@ import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.file.PodEncryptionKey;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import java.util.EnumSet;
 import java.util.List;
@@ -48,7 +49,12 @@ public enum Pack {
   /** restic, for the backups of volumes. */
   RESTIC,
   /** lego, with which the masters order the certificates of the ingress. */
-  LEGO;
+  LEGO,
+  /** {@code wg}, and wireguard-go for kernels without WireGuard. */
+  WIREGUARD;
+
+  /** Where nodes have {@link #WIREGUARD}. */
+  public static final String WIREGUARD_ON_HOSTS = "/usr/local/lib/mainstay/wireguard";
 
   /** The packs that fast failover needs. They are the same for fetched and built bundles. */
   public static final List<Pack> FAILOVER = List.of(JAVA_RUNTIME, NODE_CONTROLLER);
@@ -74,10 +80,19 @@ public enum Pack {
           Optional.of(
               new DebianPack(
                   "lego",
-                  "usr/bin/lego",
-                  "4.9.1",
+                  List.of("usr/bin/lego"),
+                  Map.of("lego", "4.9.1"),
                   "/usr/local/lib/mainstay/lego",
                   Set.of(Role.MASTER),
+                  Map.of()));
+      case WIREGUARD ->
+          Optional.of(
+              new DebianPack(
+                  "wireguard-tools",
+                  List.of("usr/bin/wg", "usr/bin/wireguard-go"),
+                  Map.of("wireguard-tools", "1.0.20210914", "wireguard-go", "0.0.20231211"),
+                  WIREGUARD_ON_HOSTS,
+                  Set.of(Role.values()),
                   Map.of()));
       default -> Optional.empty();
     };
@@ -100,6 +115,9 @@ public enum Pack {
     }
     if (spec.network().hasPolicyController()) {
       packs.add(NETWORK_POLICY);
+    }
+    if (PodEncryptionKey.usesHostTunnel(spec)) {
+      packs.add(WIREGUARD);
     }
     spec.endpoints().virtualIp().ifPresent(_ -> packs.add(KEEPALIVED));
     if (spec.get(FailoverKeys.FAILOVER).isFast()) {

@@ -12,23 +12,25 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A program from a Debian package, packaged like the {@link HostTools}. It has its own copy of the
+ * Programs from Debian packages, packaged like the {@link HostTools}. It has its own copy of the
  * libraries, so it does not depend on the Kubernetes bundle.
  *
- * @param name the name of the package, of its binary, and of the artifact
- * @param program the path of the binary in the package
- * @param minimum the oldest acceptable version; raising it makes cached packs outdated
+ * @param name the name of the artifact, and of the package that gives it its version
+ * @param programs the paths of the binaries in the packages
+ * @param packages the oldest acceptable version of each package; raising one makes cached packs
+ *     outdated
  * @param directory where the nodes with one of the {@code roles} unpack the archive
  * @param movedFiles maps files of the package to names in {@code directory}. The paths are replaced
  *     in the binary, so both absolute paths must have the same length.
  */
 public record DebianPack(
     String name,
-    String program,
-    String minimum,
+    List<String> programs,
+    Map<String, String> packages,
     String directory,
     Set<Role> roles,
     Map<String, String> movedFiles) {
@@ -37,31 +39,40 @@ public record DebianPack(
   public static DebianPack tool(String name, String minimum) {
     return new DebianPack(
         name,
-        "usr/bin/" + name,
-        minimum,
+        List.of("usr/bin/" + name),
+        Map.of(name, minimum),
         "/usr/local/lib/mainstay/" + name,
         Set.of(Role.values()),
         Map.of());
   }
 
-  /** Downloads the package, and writes the archive into the directory {@code work}. */
+  /** The oldest acceptable versions, for the key of the cache. */
+  public String minimum() {
+    return String.join(" ", new TreeMap<>(packages).values());
+  }
+
+  /** Downloads the packages, and writes the archive into the directory {@code work}. */
   public HostTools.Archive download(DebianSource source, Architecture architecture, Path work)
       throws IOException, InterruptedException {
-    DebianPrograms programs = new DebianPrograms(source, Map.of(name, minimum), architecture, work);
+    DebianPrograms debian = new DebianPrograms(source, packages, architecture, work);
     DebFiles files =
-        programs.unpack(Stream.concat(Stream.of(program), movedFiles.keySet().stream()).toList());
-    String binary = new String(programs.relocated(program, directory), StandardCharsets.ISO_8859_1);
-    Path edited = work.resolve(name);
+        debian.unpack(Stream.concat(programs.stream(), movedFiles.keySet().stream()).toList());
     Layer layer = new Layer();
     for (Map.Entry<String, String> moved : movedFiles.entrySet()) {
-      binary = binary.replace("/" + moved.getKey(), directory + "/" + moved.getValue());
       layer.file(moved.getValue(), files.content(moved.getKey()), 0644);
     }
-    layer.file(
-        "bin/" + name,
-        Files.writeString(edited, binary, StandardCharsets.ISO_8859_1),
-        DebianPrograms.EXECUTABLE);
-    programs.addLibraries(List.of(program), List.of(), layer);
-    return programs.write(layer, work.resolve(name + ".tar.gz"), name);
+    for (String program : programs) {
+      String binary = new String(debian.relocated(program, directory), StandardCharsets.ISO_8859_1);
+      for (Map.Entry<String, String> moved : movedFiles.entrySet()) {
+        binary = binary.replace("/" + moved.getKey(), directory + "/" + moved.getValue());
+      }
+      String file = Path.of(program).getFileName().toString();
+      layer.file(
+          "bin/" + file,
+          Files.writeString(work.resolve(file), binary, StandardCharsets.ISO_8859_1),
+          DebianPrograms.EXECUTABLE);
+    }
+    debian.addLibraries(programs, List.of(), layer);
+    return debian.write(layer, work.resolve(name + ".tar.gz"), name);
   }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.bundle.virtualip;
 
 import dev.mainstay.bundle.tools.DebianPack;
 import dev.mainstay.model.Role;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -16,8 +17,8 @@ public final class Keepalived {
   public static final DebianPack PACK =
       new DebianPack(
           NAME,
-          "usr/sbin/" + NAME,
-          "1:2.3.3-1",
+          List.of("usr/sbin/" + NAME),
+          Map.of(NAME, "1:2.3.3-1"),
           FOLDER,
           Set.of(Role.MASTER),
           Map.of("etc/keepalived/keepalived.config-opts", "cfg"));

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
 import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.cluster.network.wireguard.StartEncrypting;
 import dev.mainstay.cluster.nodes.gate.AnnouncedLosses;
 import dev.mainstay.cluster.nodes.gate.Consent;
 import dev.mainstay.cluster.nodes.gate.LossGate;
@@ -176,6 +177,11 @@ public final class ApplyChanges {
                 includesAddons ? request.wishes() : request.wishes().inspectingAddons(false))
             .only(request.only())
             .withLosses(hosts);
+    if (request.only().isEmpty() && !isFinal(spec, changes, request)) {
+      // A blocked port would fail this plan, and so prevent the plans that follow it.
+      changes =
+          changes.with(changes.plan().without(step -> step.action() instanceof StartEncrypting));
+    }
     if (changes.onlyWaits() && spec.get(AutopilotFeature.OWN_CHANGES).isEmpty()) {
       LastingProblems.refuseToWait(
           new ShowStatus(hosts, clock).look(spec, Duration.ofSeconds(10)).status(),

@@ -12,8 +12,10 @@ import dev.mainstay.model.OptOut;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.model.file.PodEncryptionKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**

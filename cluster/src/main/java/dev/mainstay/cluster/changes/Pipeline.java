@@ -28,6 +28,7 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.model.file.FirewallKeys;
+import dev.mainstay.model.file.PodEncryptionKey;
 import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,11 +142,12 @@ record Pipeline(
     Bundle bundle = source.forAll(spec.kubernetes(), facts.hosts().values());
     AdoptionGuard.refuseDowngrade(inspection, bundle);
     problems.addAll(inspection.warnings());
-    // The firewall and fast failover start with the next plan, which delivers the node controller.
+    // The firewall, encryption and fast failover start with the next plan, which delivers them.
     NodeFiles files =
         Features.files(
             spec.with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT)
-                .with(FirewallKeys.FIREWALL, FirewallSpec.DEFAULT));
+                .with(FirewallKeys.FIREWALL, FirewallSpec.DEFAULT)
+                .with(PodEncryptionKey.ENCRYPT, Optional.empty()));
     return new Changes(
             spec,
             facts,

@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.encryption.PlanEncryption;
+import dev.mainstay.cluster.network.wireguard.StopEncrypting;
 import dev.mainstay.cluster.nodes.join.JoinAction;
 import dev.mainstay.cluster.nodes.lifecycle.NodeLifecycle;
 import dev.mainstay.cluster.nodes.reconfigure.PlanReconfiguration;
@@ -25,6 +26,7 @@ final class StepsWithoutApi {
           "hosts",
           "certificates",
           "nodes/firewall",
+          StopEncrypting.ID,
           NodeLifecycle.FOLLOW,
           PlanReconfiguration.MASTERS,
           PlanReconfiguration.WORKERS,

@@ -25,6 +25,8 @@ public record HostService(String name, String purpose, boolean hasTimer) {
   public static final HostService SHUTDOWN =
       new HostService("shutdown", "the handling of shutdowns", false);
   public static final HostService FIREWALL = new HostService("firewall", "the firewall", false);
+  public static final HostService WIREGUARD =
+      new HostService("wireguard", "the WireGuard tunnel", false);
   public static final HostService VOLUME_BACKUP =
       new HostService("volume-backup", "volume backups", true);
   public static final HostService VOLUME_CLEANUP =
@@ -41,6 +43,7 @@ public record HostService(String name, String purpose, boolean hasTimer) {
           NODE_FAILOVER,
           SHUTDOWN,
           FIREWALL,
+          WIREGUARD,
           VOLUME_BACKUP,
           VOLUME_CLEANUP,
           ACME);

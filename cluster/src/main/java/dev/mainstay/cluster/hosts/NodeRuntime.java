@@ -29,39 +29,14 @@ public record NodeRuntime(
     Map<String, Permissions> permissions,
     boolean hasPolicyRules,
     Preparation preparation,
-    NodeSetup setup) {
+    NodeSetup setup,
+    TunnelState tunnel) {
   public static final NodeRuntime NONE = parse(Map.of(), Map.of());
 
   public NodeRuntime {
     missingImages = Set.copyOf(missingImages);
     disks = List.copyOf(disks);
     permissions = Map.copyOf(permissions);
-  }
-
-  /** For programs that were written against an earlier release. */
-  public NodeRuntime(
-      StaticPodState staticPods,
-      Set<String> missingImages,
-      List<DiskUsage> disks,
-      Optional<EtcdCrash> etcdCrash,
-      OptionalInt linkMtu,
-      boolean hasNewDropIns,
-      EncryptionState encryption,
-      Map<String, Permissions> permissions,
-      boolean hasPolicyRules,
-      Preparation preparation) {
-    this(
-        staticPods,
-        missingImages,
-        disks,
-        etcdCrash,
-        linkMtu,
-        hasNewDropIns,
-        encryption,
-        permissions,
-        hasPolicyRules,
-        preparation,
-        NodeSetup.parse(Map.of()));
   }
 
   /**
@@ -83,7 +58,8 @@ public record NodeRuntime(
         Permissions.parse(values(lines, "permissions")),
         lines.containsKey("policy-rules"),
         Preparation.parse(lines),
-        NodeSetup.parse(lines));
+        NodeSetup.parse(lines),
+        TunnelState.parse(lines));
   }
 
   private static List<String> values(Map<String, List<String>> lines, String key) {

@@ -6,6 +6,8 @@ public enum Milestone {
   NEW_HOSTS_PREPARED,
   /** The firewalls accept the nodes that move or leave. */
   PEERS_ADMITTED,
+  /** No node drops the unencrypted packets of pods. */
+  ENCRYPTION_STOPPED,
   /** Nodes that an interrupted run had started to remove or drain are back in service. */
   NODES_RETURNED,
   /** The volumes that must survive no longer depend on the nodes that leave. */

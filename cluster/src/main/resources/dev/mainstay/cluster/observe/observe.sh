@@ -3,7 +3,7 @@
 # a comma between, as where it is left out; paths whose sha256 and mode are wanted; and addresses of masters to which the round trip
 # is wanted: "master-asked ADDRESS", and where it answers within a second "round-trip
 # ADDRESS MICROSECONDS" for each try.
-# Needs: checks/hosts/backends failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/repair/setup nodes/shutdown/state package-state private-files reboot-required hosts/containerd/drop-ins encryption/keys network/firewall/table
+# Needs: checks/hosts/backends failed-reads faults fingerprints health kubelet-files node observe/network observe/runtime ownership hosts/preparation/state nodes/repair/setup nodes/shutdown/state package-state private-files reboot-required hosts/containerd/drop-ins encryption/keys network/firewall/table network/wireguard/state
 set +e
 stop_on_failed_reads
 patience=$1
@@ -235,7 +235,7 @@ say_digests file "${regular[@]}"
 stat -L -c 'mode %a %n' "${paths[@]}" 2>/dev/null
 units=$(systemctl show -p Id,ActiveState,UnitFileState containerd.service kubelet.service mainstay-{proxy,apiserver-watch,etcd-watch}.service \
   mainstay-{etcd-backup,renewal,defrag,metrics,volume-backup,volume-cleanup,acme}.timer \
-  mainstay-{mtu,repair,virtual-ip,api-failover,node-failover,shutdown,firewall}.service \
+  mainstay-{mtu,repair,virtual-ip,api-failover,node-failover,shutdown,firewall,wireguard}.service \
   systemd-networkd.service NetworkManager.service) ||
   [ ! -d /run/systemd/system ] || die "systemd does not report the state of its units"
 id='' active=''
@@ -246,6 +246,7 @@ done
 report_preparation
 report_shutdown
 report_firewall
+report_wireguard
 [ -f /var/lib/mainstay/unsettled ] && say unsettled 1
 wants_reboot && say wants-reboot 1
 [ ! -e /etc/amazon-linux-release ] || [ -s /etc/dnf/vars/releasever ] || say hazard "release-locked -"

@@ -1,11 +1,14 @@
 # Measures the largest IP packet that reaches another host. A path that drops large packets without an ICMP error passes every small
 # probe, and then stalls TLS handshakes and transfers.
+# Whether this host's packets for flannel's port can go only through the WireGuard tunnel.
+requires_wireguard() { [ -e /etc/mainstay/wireguard.sh ] && [ ! -e /etc/mainstay/wireguard-mode ]; }
 # Sends an IP packet of $3 bytes to address $2, and succeeds if it gets a response. $1: "udp" for the echo of listen.sh, or "tcp" for
 # kube-proxy's health port, which responds once it has the whole request. $patience, if set, is the time to wait for the response.
 # Prints "connected $2" once a connection is established.
 send_packet() {
   local payload=$(($3 - 28)) port=8472 padding timestamps
   case $2 in *:*) payload=$((payload - 20)) ;; esac
+  ! requires_wireguard || port=7447
   if [ "$1" = tcp ]; then
     port=10256 payload=$((payload - 12))
     read -r timestamps < /proc/sys/net/ipv4/tcp_timestamps
@@ -19,7 +22,7 @@ send_packet() {
     read -r -t "${patience:-1}" -N 1 _ <&7
 }
 # Runs the commands $1, which may call send_packet, for at most a second. The other arguments are theirs.
-within_a_second() { patience=${patience:-1} timeout 1 bash -c "$(declare -f send_packet); $1" - "${@:2}" 2> /dev/null; }
+within_a_second() { patience=${patience:-1} timeout 1 bash -c "$(declare -f requires_wireguard send_packet); $1" - "${@:2}" 2> /dev/null; }
 # Whether a packet passes within a second. The arguments are those of send_packet.
 packet_passes() { within_a_second 'send_packet "$@"' "$@" > /dev/null; }
 # Prints the size of the largest packet that reaches address $2 by protocol $1, if it is less than $3. Prints nothing if $3 bytes pass,
@@ -53,6 +56,8 @@ path_limit() {
 find_tunnel() {
   tunnel=flannel.1 family=4 overhead=50
   [ -e /sys/class/net/$tunnel ] || tunnel=flannel-v6.1 family=6 overhead=70
+  # shellcheck disable=SC1091,SC2154  # the file sets wireguard_overhead
+  ! requires_wireguard || overhead=$((overhead + $(. /etc/mainstay/wireguard.env && echo "$wireguard_overhead")))
   [ -e /sys/class/net/$tunnel ] && read -r tunnel_mtu < /sys/class/net/$tunnel/mtu
 }
 # Prints the tunnel addresses of at most $1 other nodes, from a random one on. Each is the first address of that node's pod network.

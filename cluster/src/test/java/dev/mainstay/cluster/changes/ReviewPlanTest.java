@@ -67,7 +67,8 @@ final class ReviewPlanTest extends PlannerCase {
         Map.of(),
         false,
         NodeRuntime.NONE.preparation(),
-        NodeRuntime.NONE.setup());
+        NodeRuntime.NONE.setup(),
+        NodeRuntime.NONE.tunnel());
   }
 
   @Test

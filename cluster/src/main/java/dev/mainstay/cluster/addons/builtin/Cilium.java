@@ -7,6 +7,7 @@ import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NetworkSpec;
+import dev.mainstay.model.file.PodEncryptionKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -81,6 +82,9 @@ public final class Cilium {
         .put("requireIPv6PodCIDR", network.pods().of(true).isPresent());
     if (spec.masters().getFirst().address().isIpv6()) {
       values.put("underlayProtocol", "ipv6");
+    }
+    if (PodEncryptionKey.usesCilium(spec)) {
+      values.putObject("encryption").put("enabled", true).put("type", "wireguard");
     }
     network.mtu().ifPresent(mtu -> values.put("MTU", mtu));
     // two replicas of the operator cannot share a node

@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.network.wireguard.StopEncrypting;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -16,6 +17,7 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.NodeScript;
 import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
@@ -65,6 +67,8 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
         .ifPresent(node -> {
           throw refusal(node, "is in the cluster but not in the cluster file");
         });
+    // The tunnel would cut off the nodes that the owner adds.
+    Optional<Step<Action>> decryption = StopEncrypting.step(spec, facts);
     List<Step<Action>> steps = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
       HostFacts host = facts.host(node.name()).orElseThrow();
@@ -78,18 +82,24 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
                 StepReason.RELEASE_ASKED,
                 describe(node, host),
                 Disruption.NONE,
-                Set.of(),
+                decryption.map(step -> Set.of(step.id())).orElse(Set.of()),
                 new NodeScript(
                     node, "releasing the node", "adoption/release/node", role, DEADLINE)));
       }
     }
-    return new Plan<>(List.of(new Phase<>(PHASE, "stop managing the nodes", steps)));
+    return new Plan<>(
+        List.of(
+            new Phase<>(
+                StopEncrypting.ID,
+                "stop encrypting the traffic of pods",
+                decryption.stream().toList()),
+            new Phase<>(PHASE, "stop managing the nodes", steps)));
   }
 
   private static String describe(NodeSpec node, HostFacts host) {
     List<String> parts = new ArrayList<>();
     HostService.ALL.stream()
-        .filter(service -> service.isInstalled(host))
+        .filter(service -> service.isInstalled(host) && !service.equals(HostService.WIREGUARD))
         .forEach(service -> parts.add(service.purpose()));
     if (node.isMaster()) {
       parts.addAll(List.of("the etcd backup timer", "the stored configuration"));
@@ -140,7 +150,12 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
       Plan<Action> plan, List<RunListener<Action>> listeners, StopSignal stop)
       throws InterruptedException {
 
-    return new Apply<>(NodeScript.runner(new RemoteScripts(hosts, stop)), listeners, stop)
-        .run(plan);
+    RemoteScripts remote = new RemoteScripts(hosts, stop);
+    StepRunner<Action> runner =
+        (step, progress) ->
+            step.action() instanceof StopEncrypting action
+                ? action.run(remote)
+                : NodeScript.runner(remote).run(step, progress);
+    return new Apply<>(runner, listeners, stop).run(plan);
   }
 }

@@ -5,6 +5,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.PodPaths.PodPath;
 import dev.mainstay.cluster.checks.pods.PodPaths.Target;
+import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.observe.PodEncryption;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.FanOut;
@@ -136,6 +138,7 @@ record PathHealth(Queries queries, ClusterState cluster, boolean isThorough) {
 
   private Problem unreachable(NodeSpec node, List<Tested> paths, int rank) {
     NetworkSpec network = cluster.spec().network();
+    boolean isEncrypted = PodEncryption.isRequired(cluster.spec(), cluster.facts());
     return Problem.error(
         OutcomeError.PODS_UNREACHABLE,
         node.name().value(),
@@ -153,11 +156,18 @@ record PathHealth(Queries queries, ClusterState cluster, boolean isThorough) {
                         .sorted()
                         .toList()),
                 paths.getFirst().failure(),
-                evidence(node, 8472, paths.getFirst(), rank)),
+                evidence(
+                    node,
+                    isEncrypted ? "(8472|" + TunnelState.PORT + ")" : "8472",
+                    paths.getFirst(),
+                    rank)),
         Message.of(
             "Allow %s between the nodes, and let their firewalls forward %s. If no firewall is the"
                 + " cause, run %s to rebuild the node's network.",
-            network.usesFlannelVxlan() ? "UDP port 8472" : "the pod network's traffic",
+            isEncrypted
+                ? "UDP port 8472 on the interface %s, and UDP port %d"
+                    .formatted(TunnelState.INTERFACE, TunnelState.PORT)
+                : network.usesFlannelVxlan() ? "UDP port 8472" : "the pod network's traffic",
             network.pods(),
             mainstay("apply --reboot " + node.name())));
   }
@@ -198,14 +208,14 @@ record PathHealth(Queries queries, ClusterState cluster, boolean isThorough) {
                   .formatted(
                       one.address(),
                       one.failure(),
-                      evidence(one.path().from(), 53, one, problems.size())),
+                      evidence(one.path().from(), "53", one, problems.size())),
               "Allow UDP port 53 from this node to the pod network. Check that `clusterDNS` in"
                   + " /var/lib/kubelet/config.yaml is the address of the Service kube-dns."));
     }
     return problems;
   }
 
-  private String evidence(NodeSpec node, int port, Tested path, int rank) {
+  private String evidence(NodeSpec node, String port, Tested path, int rank) {
     if (!isThorough || rank >= MOST_EVIDENCE) {
       return "";
     }
@@ -213,7 +223,7 @@ record PathHealth(Queries queries, ClusterState cluster, boolean isThorough) {
         .run(
             node,
             "checks/pods/evidence",
-            List.of(String.valueOf(port), path.address().value()),
+            List.of(port, path.address().value()),
             Duration.ofSeconds(10))
         .stream()
         .flatMap(String::lines)

@@ -3,7 +3,9 @@ package dev.mainstay.cluster.hosts.preflight;
 import dev.mainstay.cluster.hosts.Bindings;
 import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.hosts.ProvisionError;
+import dev.mainstay.cluster.hosts.TunnelState;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.PodEncryption;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
@@ -11,6 +13,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.file.PodEncryptionKey;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;
@@ -35,6 +38,8 @@ public record CheckPorts(Hosts hosts) {
 
   // the pods' network of flannel: VXLAN
   private static final Port PODS = new Port("udp", 8472);
+  private static final Port WIREGUARD = new Port("udp", TunnelState.PORT);
+  private static final Port CILIUM = new Port("udp", TunnelState.CILIUM_PORT);
   private static final Port KUBELET = new Port("tcp", 10250);
   private static final List<Port> API = List.of(new Port("tcp", 6443), new Port("tcp", 7444));
   private static final List<Port> ETCD = List.of(new Port("tcp", 2379), new Port("tcp", 2380));
@@ -62,6 +67,9 @@ public record CheckPorts(Hosts hosts) {
     if (spec.network().usesFlannelVxlan()) {
       ports.add(PODS);
     }
+    if (spec.get(PodEncryptionKey.ENCRYPT).orElse(false)) {
+      ports.add(PodEncryptionKey.usesCilium(spec) ? CILIUM : WIREGUARD);
+    }
     return ports;
   }
 
@@ -69,7 +77,13 @@ public record CheckPorts(Hosts hosts) {
    * A problem for each host some of whose ports others do not reach; none is looked for where all
    * hosts are nodes already.
    */
-  public List<Problem> check(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
+  public List<Problem> check(ClusterSpec file, ClusterFacts facts) throws InterruptedException {
+    ClusterSpec wanted = PodEncryption.withDefault(file, facts);
+    // A cluster that does not encrypt yet tests the tunnel when it starts to.
+    ClusterSpec spec =
+        PodEncryptionKey.usesCilium(wanted) || PodEncryption.isRequired(wanted, facts)
+            ? wanted
+            : file.with(PodEncryptionKey.ENCRYPT, Optional.empty());
     List<NodeSpec> reached = facts.reachable(spec.nodes());
     List<NodeSpec> fresh = reached.stream().filter(node -> !facts.isNode(node)).toList();
     if (fresh.isEmpty() || reached.size() < 2) {
@@ -80,7 +94,9 @@ public record CheckPorts(Hosts hosts) {
     // The firewall from an interrupted run would refuse hosts that it does not know yet.
     List<NodeSpec> open =
         fresh.stream()
-            .filter(node -> !facts.hostMatches(node, HostService.FIREWALL::isInstalled))
+            .filter(node ->
+                !facts.hostMatches(node, HostService.FIREWALL::isInstalled)
+                    && !isTunneled(facts, node))
             .toList();
     for (Said said : onAll(open, node -> listen(spec, node, reached))) {
       List<String> words = List.of(said.text().strip().split(" ", -1));
@@ -153,8 +169,11 @@ public record CheckPorts(Hosts hosts) {
       Set<String> open = listener == null ? Set.of() : listener.ports();
       for (Port port : other.equals(node) ? List.<Port>of() : needed(spec, node, other)) {
         boolean listens = open.contains(port.toString());
-        // VXLAN answers nobody
-        if (listens || !port.equals(PODS)) {
+        if (port.equals(PODS) && isTunneled(facts, node)) {
+          continue;
+        }
+        // Neither VXLAN nor WireGuard responds to a probe.
+        if (listens || port.protocol().equals("tcp")) {
           targets.add(
               "%s/%s/%d/%s"
                   .formatted(
@@ -170,6 +189,11 @@ public record CheckPorts(Hosts hosts) {
     }
     return RemoteCommand.of(
         Scripts.script("hosts/preflight/reach"), targets.toArray(String[]::new));
+  }
+
+  /** Such a host exchanges no plain packets on flannel's port. */
+  private static boolean isTunneled(ClusterFacts facts, NodeSpec node) {
+    return facts.hostMatches(node, host -> host.runtime().tunnel().carriesTraffic());
   }
 
   private static Optional<String> secondAddress(ClusterFacts facts, NodeSpec node) {
@@ -266,7 +290,7 @@ public record CheckPorts(Hosts hosts) {
   private static Problem closed(
       ClusterSpec spec, NodeSpec target, String ports, List<String> sources) {
     String tunnel =
-        ports.startsWith("UDP")
+        ports.equals(list("UDP", Set.of(PODS.number())))
             ? " VMware NSX drops VXLAN on this port regardless of firewalls. There, create the"
                 + " cluster with `network.backend: host-gw`."
             : "";
@@ -276,13 +300,19 @@ public record CheckPorts(Hosts hosts) {
             ? " Because this host is a master, also allow traffic from the pod network %s to TCP port 6443."
                 .formatted(spec.network().pods())
             : "";
+    String encryption =
+        Stream.of(WIREGUARD, CILIUM)
+                .anyMatch(port -> ports.matches(".*UDP.* " + port.number() + ".*"))
+            ? " WireGuard needs its port unless `network.encrypt` is false."
+            : "";
     return Problem.error(
         ProvisionError.PORT_BLOCKED,
         target.name() + " (" + target.address() + ")",
         "%s cannot reach %s on this host".formatted(String.join(", ", sources), ports),
         "Allow this traffic in the host's firewall and in any firewall of your provider."
             + pods
-            + tunnel);
+            + tunnel
+            + encryption);
   }
 
   private static String ports(Set<Integer> tcp, Set<Integer> udp) {

@@ -87,7 +87,7 @@ public final class NodeLifecycle {
     this.draft = plan.draft();
     this.requests = plan.input().get(NodeRequests.class);
     this.removals = new PlanRemovals(spec, facts, requests.drainTimeout());
-    this.joins = new PlanJoins(spec, facts, draft, this::prepared);
+    this.joins = new PlanJoins(spec, facts, draft, this::readyToJoin);
     this.upgrade =
         new PlanUpgrade(spec, facts, plan.input().bundle(), requests.drainTimeout(), draft);
     this.reconfiguration = new PlanReconfiguration(spec, facts, upgrade.nodes());
@@ -117,6 +117,18 @@ public final class NodeLifecycle {
       // A joining master copies the keys of any other master.
       steps.addAll(plan.after(KEYS_DISTRIBUTED));
     }
+    return steps;
+  }
+
+  /** The steps after which the host of {@code node} has its binaries and files, in a new set. */
+  public Set<String> configured(NodeSpec node) {
+    return stepsOf(node, PlanHosts.DELIVER, PlanHosts.CONFIGURE);
+  }
+
+  private Set<String> readyToJoin(NodeSpec node) {
+    Set<String> steps = prepared(node);
+    steps.addAll(stepsOf(node, PlanHosts.TUNNEL));
+    steps.addAll(plan.after(Milestone.ENCRYPTION_STOPPED));
     return steps;
   }
 

@@ -53,6 +53,9 @@ public final class PlanHosts {
   public static final String CONFIGURE = "hosts/configure";
   public static final String IMAGES = DeliveryAction.IMAGES;
 
+  /** Connects a prepared host to the encrypted pod network, before its node joins. */
+  public static final String TUNNEL = "hosts/wireguard";
+
   /** Has the steps of the three phases above for the nodes that change their role. */
   public static final String CHANGE_ROLE = "nodes/change-role";
 

@@ -15,7 +15,7 @@ remove_volume_cleanup
 # A controller that still runs creates these again, so the last master's deletion counts.
 if [ "$1" = master ]; then
   kubectl_here --request-timeout 20s -n kube-node-lease delete --ignore-not-found {cluster,}role{,binding}/mainstay:node-controller > /dev/null
-  kubectl_here --request-timeout 20s -n kube-system delete --ignore-not-found configmap mainstay-fencing > /dev/null
+  kubectl_here --request-timeout 20s -n kube-system delete --ignore-not-found configmap/mainstay-{fencing,wireguard} role{,binding}/mainstay:wireguard > /dev/null
 fi
 if grep -q '^# BEGIN failover' /etc/mainstay/haproxy.cfg; then
   sed '/^# BEGIN failover/,/^# END failover/d' /etc/mainstay/haproxy.cfg > /run/mainstay/haproxy.cfg

@@ -1,5 +1,5 @@
 # Prints one clause for each thing on this node that may explain a failed probe. Changes nothing.
-# $1: the port that the probe needs between nodes. $2: its target address.
+# $1: a pattern for the ports that the probe needs between nodes. $2: its target address.
 set +e
 exec 2> /dev/null
 timeout 5 nft list ruleset | awk -v port="$1" '

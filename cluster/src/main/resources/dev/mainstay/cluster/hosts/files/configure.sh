@@ -163,7 +163,7 @@ fi
 firewall_failed=
 [ ! -f /etc/mainstay/firewall.sh ] || bash /etc/mainstay/firewall.sh load || firewall_failed=yes
 units="containerd.service kubelet.service mainstay-proxy.service mainstay-hosts.service"
-timers='etcd-backup renewal defrag metrics volume-backup volume-cleanup acme' services='repair api-failover node-failover shutdown mtu firewall'
+timers='etcd-backup renewal defrag metrics volume-backup volume-cleanup acme' services='repair api-failover node-failover shutdown mtu firewall wireguard'
 for unit in $(printf 'mainstay-%s.timer ' $timers; printf 'mainstay-%s.service ' $services apiserver-watch etcd-watch); do
   [ ! -f /etc/systemd/system/$unit ] || units+=" $unit"
 done

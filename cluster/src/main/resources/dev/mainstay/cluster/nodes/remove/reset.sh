@@ -1,6 +1,6 @@
 # Gives the host back as it was before Mainstay. Standard input: the text of /etc/hosts without our block.
 # $2: the id of the cluster that it was seen to belong to, or - where it did not say. $3: the sha256 that /etc/hosts must have.
-# Needs: digest files hosts-file input leftovers node ownership network/firewall/remove network/policies/rules hosts/preparation/release private-files step-lock units nodes/hooks nodes/shutdown/logind wipe
+# Needs: digest files hosts-file input leftovers node ownership network/firewall/remove network/policies/rules network/wireguard/remove hosts/preparation/release private-files step-lock units nodes/hooks nodes/shutdown/logind wipe
 take_input "$1"
 one_at_a_time
 is=$(identity clusterId)
@@ -73,6 +73,7 @@ for folder in /var/lib/etcd /var/lib/kubelet /var/lib/containerd; do
 done
 forget_pod_network
 remove_firewall
+remove_wireguard
 # stopping it all took a while
 hosts_as_seen
 write_hosts "$input"

@@ -4,6 +4,7 @@
 # flannel's tunnel adds to a packet; 0 with the backend host-gw, which has no tunnel.
 set -u
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/lib/mainstay/tools/bin
+# Needs: network/pods/mtu
 mtu=$1 overhead=$2
 # TCP between nodes: each side announces a maximum segment size that fits. The host's other traffic is left alone.
 if [ "$mtu" = default ]; then
@@ -26,22 +27,12 @@ table inet mainstay-mtu {
 }
 EOF
 fi
-# Pods: flannel sets the MTU only when it creates an interface, so those that exist are changed here and no pod has to restart.
-for tunnel in flannel.1 flannel-v6.1; do
-  [ -e /sys/class/net/$tunnel ] || continue
-  [ "$mtu" != default ] || mtu=$(cat /sys/class/net/$tunnel/lower_*/mtu)
-  pod_mtu=$((mtu - overhead))
-  ip link set $tunnel mtu $pod_mtu || exit 1
-done
-if [ "$overhead" = 0 ]; then
+if [ "$mtu" = default ] && [ "$overhead" = 0 ]; then
   # With host-gw, this file has the MTU of the node's interface.
-  [ "$mtu" != default ] || mtu=$(sed -n 's/^FLANNEL_MTU=//p' /run/flannel/subnet.env 2> /dev/null)
-  pod_mtu=$mtu
-elif [ -n "${pod_mtu:-}" ] && [ -f /run/flannel/subnet.env ]; then
-  sed -i "s/^FLANNEL_MTU=.*/FLANNEL_MTU=$pod_mtu/" /run/flannel/subnet.env
+  mtu=$(sed -n 's/^FLANNEL_MTU=//p' /run/flannel/subnet.env 2> /dev/null)
+elif [ "$mtu" = default ]; then
+  mtu=$(cat /sys/class/net/flannel{.1,-v6.1}/lower_*/mtu 2> /dev/null | head -n 1)
 fi
-[ -n "${pod_mtu:-}" ] || exit 0
-# A pod may be deleted meanwhile.
-for namespace in /run/netns/cni-*; do nsenter --net="$namespace" ip link set eth0 mtu "$pod_mtu" 2> /dev/null; done
-for port in /sys/class/net/cni0/brif/* cni0; do ip link set "${port##*/}" mtu "$pod_mtu" 2> /dev/null; done
-exit 0
+# The bridge of another network plugin may have the same name.
+[ "$overhead" = 0 ] || [ -e /sys/class/net/flannel.1 ] || [ -e /sys/class/net/flannel-v6.1 ] || exit 0
+[ -z "$mtu" ] || set_pod_mtu $((mtu - overhead))

@@ -1,0 +1,72 @@
+package dev.mainstay.cluster.network.wireguard;
+
+import dev.mainstay.cluster.hosts.HostService;
+import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NetworkSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The files of the tunnel's service. Its key and its list of peers are not among them. */
+final class TunnelFiles {
+
+  private static final String SETTINGS = "/etc/mainstay/wireguard.env";
+  private static final String MODE = "/etc/mainstay/wireguard-mode";
+  private static final String BEFORE_KUBELET =
+      "/etc/systemd/system/kubelet.service.d/30-mainstay-wireguard.conf";
+
+  static final List<String> PATHS = List.of(SETTINGS, MODE, BEFORE_KUBELET, PeerList.FILE);
+
+  private TunnelFiles() {}
+
+  static List<HostFile> of(ClusterSpec spec) {
+    NetworkSpec network = spec.network();
+    List<HostFile> files =
+        new ArrayList<>(
+            HostService.WIREGUARD.files(
+                "WireGuard tunnel for the traffic of pods",
+                Scripts.onHost("network/wireguard/wireguard"),
+                HostService.QUICK_STOP));
+    files.add(
+        new HostFile(
+            SETTINGS,
+            "644",
+            "families='%s' network_mtu=%s vxlan_overhead=%d wireguard_overhead=%d\n"
+                .formatted(
+                    network.pods().all().stream()
+                        .map(pods -> pods.isIpv6() ? "-6" : "-4")
+                        .collect(Collectors.joining(" ")),
+                    network.mtu().isPresent() ? network.mtu().getAsInt() : "",
+                    vxlanOverhead(spec),
+                    wireGuardOverhead(spec))));
+    files.add(
+        new HostFile(
+            BEFORE_KUBELET,
+            "644",
+            """
+            # Written by Mainstay: no pod may send clear text, even if the tunnel's service is disabled.
+            [Service]
+            ExecStartPre=-/bin/bash /etc/mainstay/wireguard.sh load
+            """));
+    return files;
+  }
+
+  /** The first mode of a new tunnel. A host without this file requires encryption. */
+  static HostFile firstMode(boolean isRequired) {
+    return isRequired
+        ? HostFile.absent(MODE)
+        : new HostFile(MODE, "644", TunnelState.Mode.STANDBY.word() + "\n");
+  }
+
+  static int vxlanOverhead(ClusterSpec spec) {
+    return spec.network().pods().of(true).isPresent() ? 70 : 50;
+  }
+
+  /** The tunnel uses the IP family of the nodes' addresses. */
+  static int wireGuardOverhead(ClusterSpec spec) {
+    return spec.network().pods().first().isIpv6() ? 80 : 60;
+  }
+}

@@ -1,0 +1,69 @@
+package dev.mainstay.cluster.network.wireguard;
+
+import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.hosts.NodeRuntime;
+import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.NodeRemoval;
+import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.NodeSpec;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The observed tunnels of a cluster. */
+record Tunnels(ClusterSpec spec, ClusterFacts facts) {
+
+  /** {@link TunnelState.Mode#ABSENT} for an unreachable host, and for one that is reset first. */
+  TunnelState of(NodeSpec node) {
+    return facts.host(node.name()).map(HostFacts::runtime).orElse(NodeRuntime.NONE).tunnel();
+  }
+
+  /** The reachable nodes of the cluster file that have a tunnel. */
+  List<NodeSpec> installed() {
+    return spec.nodes().stream().filter(node -> of(node).isInstalled()).toList();
+  }
+
+  /**
+   * The nodes that have a tunnel and are no longer in the cluster file. Their pods may still run.
+   */
+  Map<NodeSpec, TunnelState> leaving() {
+    Map<NodeSpec, TunnelState> tunnels = new LinkedHashMap<>();
+    for (NodeRemoval removal : facts.removals()) {
+      removal
+          .host()
+          .map(host -> host.runtime().tunnel())
+          .filter(tunnel -> tunnel.isInstalled() && removal.cause() == NodeRemoval.Cause.REMOVED)
+          .ifPresent(tunnel -> tunnels.put(removal.node(), tunnel));
+    }
+    return tunnels;
+  }
+
+  Optional<Peer> peer(NodeSpec node) {
+    return facts.host(node.name()).flatMap(host -> Peer.of(node, host));
+  }
+
+  List<Peer> peers() {
+    return installed().stream().flatMap(node -> peer(node).stream()).toList();
+  }
+
+  /** Whether the node has a key, and its own list has that key with its current addresses. */
+  boolean isListed(NodeSpec node) {
+    return Peer.parse(of(node).entry())
+        .filter(entry -> peer(node).map(entry::covers).orElse(true))
+        .isPresent();
+  }
+
+  /** Whether the ConfigMap or a host is known to have another list than the cluster needs. */
+  boolean hasOutdatedLists() {
+    return PeerObjects.stored(facts)
+        .filter(stored -> {
+          HostFile file = new HostFile(PeerList.FILE, "644", stored.text());
+          return !stored.with(peers()).limitedTo(spec).equals(stored)
+              || !facts.hostsOf(installed()).allMatch(host -> host.installed().matches(file));
+        })
+        .isPresent();
+  }
+}

@@ -1,0 +1,13 @@
+package dev.mainstay.cluster.network.wireguard;
+
+import dev.mainstay.model.ErrorCode;
+
+/** Error codes for the encryption of pod traffic. */
+public enum WireGuardError implements ErrorCode {
+  POD_TRAFFIC_UNENCRYPTED,
+  WIREGUARD_BLOCKED,
+  WIREGUARD_DOWN,
+  WIREGUARD_IN_USERSPACE,
+  WIREGUARD_PEERS_OUTDATED,
+  WIREGUARD_UNSUPPORTED
+}
