@@ -147,6 +147,12 @@ final class ScriptsTest {
           "autopilot/logbook/read-heartbeat",
           "autopilot/logbook/send-heartbeat",
           "network/dns/restart",
+          "network/wireguard/check",
+          "network/wireguard/list",
+          "network/wireguard/probe",
+          // A join holds the step lock for minutes, so these have their own.
+          "network/wireguard/identity",
+          "network/wireguard/peers",
           "checks/pods/evidence",
           "checks/pods/inspect",
           "checks/pods/pod-log",

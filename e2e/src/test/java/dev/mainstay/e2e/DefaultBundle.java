@@ -10,6 +10,7 @@ import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.operations.BundleSupply;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -34,7 +35,9 @@ public final class DefaultBundle implements BeforeAllCallback {
     if (context.getRequiredTestClass().getName().endsWith("E2E")) {
       of(VERSION);
       // A running cluster would slow down a build from source.
-      CachedAddons.ofUser(System.getenv()).contents(Pack.NETWORK_POLICY, Architecture.here());
+      Stream.of(Pack.NETWORK_POLICY, Pack.WIREGUARD)
+          .forEach(
+              pack -> CachedAddons.ofUser(System.getenv()).contents(pack, Architecture.here()));
     }
   }
 

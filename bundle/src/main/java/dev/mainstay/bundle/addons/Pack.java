@@ -60,7 +60,8 @@ public enum Pack {
   public static final List<Pack> FAILOVER = List.of(JAVA_RUNTIME, NODE_CONTROLLER);
 
   /** The packs of a new cluster whose file has only the required keys. */
-  public static final List<Pack> DEFAULT = List.of(JAVA_RUNTIME, NODE_CONTROLLER, NETWORK_POLICY);
+  public static final List<Pack> DEFAULT =
+      List.of(JAVA_RUNTIME, NODE_CONTROLLER, NETWORK_POLICY, WIREGUARD);
 
   /** Where masters have Helm. It is not on {@code PATH}, so a user's own Helm stays in use. */
   public static final String HELM_ON_MASTERS = "/usr/local/lib/mainstay/helm";

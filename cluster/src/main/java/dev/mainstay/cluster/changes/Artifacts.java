@@ -26,7 +26,7 @@ import java.util.Set;
 record Artifacts(Bundle kubernetes, Bundle all, AddonSupply addons, List<Problem> warnings) {
   /**
    * Finds, downloads or builds them. A plan that leaves add-ons alone is a repair or a part of an
-   * apply. It does not fail if their artifacts or those of the controllers are unavailable.
+   * apply. It does not fail if their artifacts or the default packs are unavailable.
    */
   static Artifacts resolve(
       ClusterState cluster, PlanChanges.BundleSource source, PlanChanges.Wishes options)
@@ -41,28 +41,37 @@ record Artifacts(Bundle kubernetes, Bundle all, AddonSupply addons, List<Problem
 
   private static Artifacts available(Bundle kubernetes, AddonSupply addons, ClusterSpec spec)
       throws InterruptedException {
-    ClusterSpec withoutControllers =
-        OptOut.NETWORK_POLICIES.set(spec, false).with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT);
+    ClusterSpec essential =
+        OptOut.NETWORK_POLICIES
+            .set(spec, false)
+            .with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT)
+            .with(PodEncryptionKey.ENCRYPT, Optional.empty());
     List<Problem> warnings = new ArrayList<>();
     Bundle all;
     try {
-      all = addons.extend(kubernetes, withoutControllers);
+      all = addons.extend(kubernetes, essential);
     } catch (BundleException unavailable) {
       warnings.add(warning(unavailable, "This plan delivers no images for add-ons."));
-      all = addons.extend(kubernetes, withoutControllers.withoutAddons());
+      all = addons.extend(kubernetes, essential.withoutAddons());
     }
     for (Pack pack : Pack.DEFAULT.stream().filter(Pack.usedBy(spec)::contains).toList()) {
       try {
-        all = addons.extend(all, withoutControllers.withoutAddons(), Set.of(pack));
+        all = addons.extend(all, essential.withoutAddons(), Set.of(pack));
       } catch (BundleException unavailable) {
         warnings.add(
             warning(
                 unavailable,
-                pack == Pack.NETWORK_POLICY
-                    ? "This plan does not deliver the image of the NetworkPolicy controller. A new"
-                          + " node enforces no policies until it has that image."
-                    : "This plan does not deliver all files of the node controller. A master that"
-                          + " is missing them detects no dead nodes until the next apply."));
+                switch (pack) {
+                  case NETWORK_POLICY ->
+                      "This plan does not deliver the image of the NetworkPolicy controller. A new"
+                          + " node enforces no policies until it has that image.";
+                  case WIREGUARD ->
+                      "This plan does not deliver WireGuard, so no node can join an encrypted pod"
+                          + " network.";
+                  default ->
+                      "This plan does not deliver all files of the node controller. A master that"
+                          + " is missing them detects no dead nodes until the next apply.";
+                }));
       }
     }
     return new Artifacts(kubernetes, all, addons, warnings);

@@ -13,6 +13,7 @@ import dev.mainstay.model.Profile;
 import dev.mainstay.model.SecuritySpec;
 import dev.mainstay.model.components.ProfileSettings;
 import dev.mainstay.model.file.FirewallKeys;
+import dev.mainstay.model.file.PodEncryptionKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,12 @@ final class Protections {
               spec -> spec.get(FirewallKeys.FIREWALL).isEnabled(),
               file -> file.get(FirewallKeys.FIREWALL).enabled().isPresent(),
               (_, host) -> host.installed().hasFile(HostService.FIREWALL.unitFile())),
+          new Protection(
+              "network.encrypt",
+              "the encryption of pod traffic",
+              spec -> spec.get(PodEncryptionKey.ENCRYPT).orElse(false),
+              file -> file.get(PodEncryptionKey.ENCRYPT).isPresent(),
+              (_, host) -> host.runtime().tunnel().carriesTraffic()),
           new Protection(
               "secrets.encrypt",
               "the encryption of Secrets",

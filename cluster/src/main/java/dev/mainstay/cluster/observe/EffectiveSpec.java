@@ -17,6 +17,7 @@ import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.model.components.ProfileSettings;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.model.file.FirewallKeys;
+import dev.mainstay.model.file.PodEncryptionKey;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,6 +47,7 @@ public final class EffectiveSpec {
     String clusterId = facts.clusterId().orElse(freshId);
     ClusterSpec selected = withFirewall(withClusterDefaults(file, clusterId), facts, clusterId);
     selected = withSecretsEncryption(selected, facts, clusterId);
+    selected = PodEncryption.withDefault(selected, facts, clusterId);
     ClusterSpec spec = ProfileSettings.addedTo(selected, true);
     if (!canVerifyKubelets(spec, facts)) {
       spec = ProfileSettings.addedTo(selected, false);
@@ -55,7 +57,7 @@ public final class EffectiveSpec {
 
   /** {@code file} with the defaults of a new cluster that decide which artifacts it needs. */
   public static ClusterSpec ofNewCluster(ClusterSpec file) {
-    return withClusterDefaults(file, ClusterIds.generate());
+    return PodEncryptionKey.asNewCluster(withClusterDefaults(file, ClusterIds.generate()));
   }
 
   /**

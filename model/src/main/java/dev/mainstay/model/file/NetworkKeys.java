@@ -142,6 +142,7 @@ final class NetworkKeys {
                           "Mainstay installs the controller, or removes the controller and its"
                               + " firewall rules. Pods keep running.")
                       .storedAs(OptOut.NETWORK_POLICIES::valueIn),
+                  PodEncryptionKey.ENCRYPT.key(),
                   FirewallKeys.FIREWALL.key()));
 
   private NetworkKeys() {}
