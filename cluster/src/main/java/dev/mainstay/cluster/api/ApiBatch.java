@@ -3,14 +3,18 @@ package dev.mainstay.cluster.api;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.ssh.Secret;
 import dev.mainstay.ssh.Stdin;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Requests as the scripts of this package read them, and the parser of their responses. */
 final class ApiBatch {
+  private static final Pattern RETRY_AFTER = Pattern.compile("(?m)^--retry-after (\\d{1,9})$");
+
   private final List<ApiRequest> requests;
   private final String input;
 
@@ -30,6 +34,18 @@ final class ApiBatch {
 
   Stdin input() {
     return Stdin.of(Secret.of(input));
+  }
+
+  /**
+   * The longest wait that the API server has asked for in {@code output}, and at least a second.
+   */
+  static Duration retryAfter(String output) {
+    return Duration.ofSeconds(
+        RETRY_AFTER
+            .matcher(output)
+            .results()
+            .mapToLong(line -> Long.parseLong(line.group(1)))
+            .reduce(1, Math::max));
   }
 
   /** The responses in the order of the requests; empty if {@code output} is truncated. */

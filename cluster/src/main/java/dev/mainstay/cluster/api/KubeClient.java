@@ -16,7 +16,8 @@ import tools.jackson.databind.JsonNode;
  * needs no forwarding. Each call is one SSH command, however many requests it has.
  *
  * <p>{@link #read} and {@link #write} return every status. The other methods throw if a status is
- * unexpected, so a failed query never looks like an empty result.
+ * unexpected, so a failed query never looks like an empty result. A request that the API server
+ * throttles is repeated when it says so, within the timeout.
  */
 public final class KubeClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -108,6 +109,12 @@ public final class KubeClient {
 
   private List<ApiResponse> read(NodeSpec master, List<ApiRequest> requests)
       throws InterruptedException {
+    return new RepeatThrottled(remote, open -> readOnce(master, open), false)
+        .send(requests, timeout);
+  }
+
+  private RepeatThrottled.Round readOnce(NodeSpec master, List<ApiRequest> requests)
+      throws InterruptedException {
     ApiBatch batch = new ApiBatch(requests);
     List<String> arguments = List.of(batch.digest(), seconds(timeout));
     return responses(
@@ -174,6 +181,11 @@ public final class KubeClient {
     if (requests.isEmpty()) {
       return List.of();
     }
+    return new RepeatThrottled(remote, open -> writeOnce(open, wait), true).send(requests, timeout);
+  }
+
+  private RepeatThrottled.Round writeOnce(List<ApiRequest> requests, Optional<Duration> wait)
+      throws InterruptedException {
     NodeSpec master = masters.getFirst();
     ApiBatch batch = new ApiBatch(requests);
     List<String> arguments =
@@ -208,13 +220,14 @@ public final class KubeClient {
     return errors.of(master, new Output(1, "", why));
   }
 
-  private List<ApiResponse> responses(NodeSpec master, ApiBatch batch, Output output) {
+  private RepeatThrottled.Round responses(NodeSpec master, ApiBatch batch, Output output) {
     if (!output.isSuccess()) {
       throw errors.of(master, new Output(output.exit(), "", output.stderr()));
     }
     return batch
         .responses(output.stdout())
         .filter(all -> all.stream().anyMatch(response -> response.status() != 0))
+        .map(all -> new RepeatThrottled.Round(all, ApiBatch.retryAfter(output.stdout())))
         .orElseThrow(() ->
             failure(
                 master,

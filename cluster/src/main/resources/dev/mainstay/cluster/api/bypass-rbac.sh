@@ -19,3 +19,4 @@ EOF
 ))
 print_kubeconfig() { echo "$credentials"; }
 send_requests "$2"
+print_retry_after

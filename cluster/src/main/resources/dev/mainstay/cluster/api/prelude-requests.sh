@@ -18,10 +18,15 @@ configure_curl() {
     if (count++) print "next"
     printf "request = %s\nurl = \"https://127.0.0.1:6443%s\"\nheader = \"%s\"\n", $1, $2, $3
     print "cacert = /etc/kubernetes/pki/ca.crt\ncert = ./client\npath-as-is\ngloboff\nmax-time = " timeout "\nuser-agent = mainstay"
+    print "dump-header = headers-" count
     if (files) print "output = " count "\nwrite-out = \"" count " %{http_code} %{exitcode}\\n\""
     else print "http1.1\nwrite-out = \"\\n--%{http_code}\\n\""
     if ($4 != "") { file = "body-" NR; printf "%s", $4 > file; close(file); print "data-binary = @" file }
   }' "$input" > config
+}
+# Prints the line "--retry-after SECONDS" for each response to these requests that has such a header.
+print_retry_after() {
+  grep -rhi --include='headers-*' '^retry-after:' "$work" | tr -dc '0-9\n' | sed 's/^/--retry-after /' || true
 }
 # Sends the requests in order. Prints the body of each response, and then a line "--STATUS". Fails if a request gets no complete response.
 # $1: the timeout of each request in seconds; 60 by default.

@@ -2,3 +2,4 @@
 # Needs: api/reads
 take_input "$1"
 send_in_parallel "$2"
+print_retry_after

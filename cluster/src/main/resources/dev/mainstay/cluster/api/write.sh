@@ -7,4 +7,5 @@ if [ ! -x "$tools/libexec/curl" ] && [ ! -x "$(command -v curl)" ] && kubectl_ca
   write_with_kubectl "$input" "$2"
 else
   send_requests "$2"
+  print_retry_after
 fi

@@ -25,7 +25,17 @@ exec 4< <(members=$(etcdctl_here member list --command-timeout 5s -w json 2> /de
 exec 5< <(echo "etcd-status $(etcdctl_here endpoint status --cluster --command-timeout 3s -w json 2> /dev/null | base64 -w0)")
 # The list of Nodes grows with the cluster, and so does /etc/hosts.
 mapfile hosts < /etc/hosts
-fetch_responses $((5 + ${#hosts[@]} / 250)) 2> /dev/null
+timeout=$((5 + ${#hosts[@]} / 250))
+fetch_responses $timeout 2> /dev/null
+# An API server that is busy, or has just started, asks for a short wait. The caller repeats the inspection after a longer one.
+if grep -q '^[0-9]* 429 ' results; then
+  delay=$(print_retry_after | sort -k 2n | awk 'END {print $2 ? $2 : 1}')
+  if [ "$delay" -le 2 ]; then
+    sleep "$delay"
+    cd / && rm -r "$work"
+    fetch_responses $timeout 2> /dev/null
+  fi
+fi
 dns=/dev/null
 while read -r number status error; do
   [ "${error:-0}" = 0 ] || status=000

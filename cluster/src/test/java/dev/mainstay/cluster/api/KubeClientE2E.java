@@ -8,6 +8,7 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.ssh.Output;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The client against a real API server. */
 final class KubeClientE2E {
@@ -39,6 +41,37 @@ final class KubeClientE2E {
   @AfterAll
   static void stop() {
     server.close();
+  }
+
+  /** The API server asks for a wait while no controller has processed a budget. */
+  @Test
+  void theScriptsReportHowLongTheServerWantsToWait() throws Exception {
+    server.shell(
+        """
+        kubectl create namespace busy
+        kubectl -n busy create serviceaccount default
+        kubectl -n busy run pod --image image
+        kubectl -n busy patch pod pod --subresource status -p '{"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}'
+        kubectl -n busy create poddisruptionbudget pod --selector run=pod --min-available 1
+        """);
+    ApiRequest eviction =
+        ApiRequest.send(
+            "POST",
+            "/api/v1/namespaces/busy/pods/pod/eviction",
+            JsonMapper.shared()
+                .readTree(
+                    "{\"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\":"
+                        + " {\"name\": \"pod\"}}"));
+    List<Duration> waits = new ArrayList<>();
+    server.interference =
+        output -> {
+          waits.add(ApiBatch.retryAfter(output.stdout()));
+          return output;
+        };
+
+    assertThat(List.of(api.read(eviction), api.write(eviction)))
+        .allMatch(response -> response.status() == 429);
+    assertThat(waits).containsExactly(Duration.ofSeconds(10), Duration.ofSeconds(10));
   }
 
   @AfterEach

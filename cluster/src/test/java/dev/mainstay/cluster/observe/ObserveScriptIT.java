@@ -268,6 +268,28 @@ final class ObserveScriptIT extends ScriptSandbox {
   }
 
   @Test
+  void aThrottledInspectionOfTheApiIsRepeatedAfterAShortWait() throws Exception {
+    String api =
+        """
+        echo 'client-key-data: a2V5' > /etc/kubernetes/admin.conf
+        mkdir -p /usr/local/lib/mainstay/tools/libexec
+        cat > /usr/local/lib/mainstay/tools/libexec/curl <<'EOF'
+        #!/bin/sh
+        if [ -e /run/asked ]; then printf list > 1; echo '1 200 0'; exit; fi
+        touch /run/asked
+        printf 'HTTP/2 429\\r\\nretry-after: %s\\r\\n' > headers-1
+        echo '1 429 0'
+        EOF
+        chmod 755 /usr/local/lib/mainstay/tools/libexec/curl
+        %s
+        """;
+    String script = script("observe/cluster");
+
+    assertThat(sandbox(api.formatted(1, script)).out().lines()).contains("nodes bGlzdA==");
+    assertThat(sandbox(api.formatted(30, script)).out()).doesNotContain("nodes ");
+  }
+
+  @Test
   void aHostThatIsYetToBeANodeTellsOfNetworksThatWereThereBefore() throws Exception {
     String theirs = "mkdir -p /etc/cni/net.d; echo '{}' > /etc/cni/net.d/10-old.conflist\n";
     assertThat(observed("").settings().otherNetwork()).isFalse();

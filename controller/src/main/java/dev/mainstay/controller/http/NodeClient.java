@@ -5,6 +5,7 @@ import dev.mainstay.controller.api.Json;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -14,6 +15,9 @@ import tools.jackson.databind.JsonNode;
 /** Reaches the API for an agent that a timer starts. Methods throw {@link ApiException}. */
 public final class NodeClient {
   private static final int ATTEMPTS = 3;
+
+  /** The API server throttles requests under load, and lists while its caches start. */
+  private static final Duration LONGEST_THROTTLING = Duration.ofMinutes(2);
 
   private final Transport transport;
 
@@ -73,16 +77,36 @@ public final class NodeClient {
     return send(new Transport.Request(method + " " + path, method, path, "json", Json.write(body)));
   }
 
-  /** Each attempt has a longer timeout, and may reach another master. */
+  /** An attempt after one without a response has a longer timeout, and may reach another master. */
   private JsonNode send(Transport.Request request) {
-    for (int attempt = 1; ; attempt++) {
+    int unanswered = 0;
+    Duration waited = Duration.ZERO;
+    while (true) {
       try {
         return Json.read(transport.send(request), JsonNode.class);
       } catch (ApiException failed) {
-        if (failed.status() != ApiException.NO_RESPONSE || attempt == ATTEMPTS) {
+        if (failed.status() == ApiException.TOO_MANY_REQUESTS) {
+          Duration pause =
+              failed.retryAfter().isZero() ? Duration.ofSeconds(1) : failed.retryAfter();
+          waited = waited.plus(pause);
+          if (waited.compareTo(LONGEST_THROTTLING) > 0 || !sleep(pause)) {
+            throw failed;
+          }
+        } else if (failed.status() != ApiException.NO_RESPONSE || ++unanswered == ATTEMPTS) {
           throw failed;
         }
       }
+    }
+  }
+
+  /** False if the thread was interrupted. */
+  private static boolean sleep(Duration time) {
+    try {
+      Thread.sleep(time);
+      return true;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
     }
   }
 }

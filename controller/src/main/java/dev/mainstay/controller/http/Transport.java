@@ -79,7 +79,7 @@ public final class Transport {
       timeouts.remove(request.what());
     }
     if (response.statusCode() / 100 != 2) {
-      throw rejection(request, response.statusCode(), response.body());
+      throw rejection(request, response, response.body());
     }
     return response.body();
   }
@@ -90,8 +90,7 @@ public final class Transport {
         exchange(request, HttpResponse.BodyHandlers.ofLines(), LONGEST_TIMEOUT);
     if (response.statusCode() / 100 != 2) {
       try (Stream<String> body = response.body()) {
-        throw rejection(
-            request, response.statusCode(), body.collect(Collectors.joining()).getBytes(UTF_8));
+        throw rejection(request, response, body.collect(Collectors.joining()).getBytes(UTF_8));
       }
     }
     return response.body();
@@ -139,7 +138,8 @@ public final class Transport {
     return new ApiException(ApiException.NO_RESPONSE, "cannot " + request.what() + ": " + why);
   }
 
-  private ApiException rejection(Request request, int status, byte[] body) {
+  private ApiException rejection(Request request, HttpResponse<?> response, byte[] body) {
+    int status = response.statusCode();
     String message;
     try {
       message = Json.read(body, Status.class).message();
@@ -156,7 +156,15 @@ public final class Transport {
       }
     }
     return new ApiException(
-        status, "cannot %s: %s (HTTP status %d)".formatted(request.what(), message, status));
+        status,
+        "cannot %s: %s (HTTP status %d)".formatted(request.what(), message, status),
+        Duration.ofSeconds(
+            response
+                .headers()
+                .firstValue("Retry-After")
+                .filter(seconds -> seconds.matches("\\d{1,9}"))
+                .map(Long::parseLong)
+                .orElse(0L)));
   }
 
   /** The role is missing in a new cluster, and after the restore of an older backup. */
