@@ -21,11 +21,14 @@ public record BucketSpec(
     SecretSource secretKey,
     Optional<String> region,
     Optional<Path> ca) {
-  /** The host names of Amazon and similar services, then those of Scaleway and OVHcloud. */
+  /**
+   * The host names of Amazon and similar services, then those of Scaleway, OVHcloud and Hetzner.
+   */
   private static final List<Pattern> REGIONAL_HOSTS =
       List.of(
           Pattern.compile("s3[.-](?:dualstack\\.)?([a-z]{2}(?:-[a-z]+)+-\\d+)\\..+"),
-          Pattern.compile("s3\\.([a-z-]+)\\.(?:scw\\.cloud|(?:\\w+\\.)?cloud\\.ovh\\.\\w+)"));
+          Pattern.compile("s3\\.([a-z-]+)\\.(?:scw\\.cloud|(?:\\w+\\.)?cloud\\.ovh\\.\\w+)"),
+          Pattern.compile("([a-z]+\\d+)\\.your-objectstorage\\.com"));
 
   /** The region that requests are signed for. */
   public String signingRegion() {

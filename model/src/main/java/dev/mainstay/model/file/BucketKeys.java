@@ -47,9 +47,9 @@ final class BucketKeys {
                 "The region of the bucket. Mainstay uses it to sign S3 requests.")
             .defaultRule(
                 "The region in the host name of `url`, if that name has the form"
-                    + " `s3.eu-west-1.example.com`, `s3.nl-ams.scw.cloud` or"
-                    + " `s3.gra.io.cloud.ovh.net`. Otherwise, the default is"
-                    + " `us-east-1`.")
+                    + " `s3.eu-west-1.example.com`, `s3.nl-ams.scw.cloud`,"
+                    + " `s3.gra.io.cloud.ovh.net` or `fsn1.your-objectstorage.com`. Otherwise, the"
+                    + " default is `us-east-1`.")
             .example(example.apply("\n      region: eu-central-1"))
             .storedAs(BucketSpec::region),
         key(

@@ -108,11 +108,12 @@ final class BackupReaderTest {
   @ParameterizedTest
   @CsvSource({
     "s3.nl-ams.scw.cloud, nl-ams",
+    "fsn1.your-objectstorage.com, fsn1",
     "s3.gra.io.cloud.ovh.net, gra",
     "s3.us-east-va.io.cloud.ovh.us, us-east-va",
     "s3.my-lab.example.com, us-east-1"
   })
-  void findsARegionWithoutANumberOnlyAtKnownProviders(String host, String region) {
+  void findsOtherFormsOfARegionOnlyAtKnownProviders(String host, String region) {
     assertThat(bucket("https://" + host + "/backups").signingRegion()).isEqualTo(region);
   }
 }

@@ -60,13 +60,8 @@ public final class KubeadmObjects implements ObjectGroup {
   @Override
   public List<KubeObject> required(ClusterSpec spec, ClusterFacts facts, ApiResponses live) {
     KubernetesVersion version = KubeadmGenerator.version(spec, facts);
-    // Before these releases, the API server's client certificate was an administrator's.
-    boolean hasKubeletBinding =
-        version.compareTo(
-                version.minor() == 35
-                    ? new KubernetesVersion(1, 35, 5)
-                    : new KubernetesVersion(1, 36, 1))
-            >= 0;
+
+    boolean hasKubeletBinding = hasKubeletBinding(version);
     // The owner of an adopted cluster may have removed permissions on purpose, for example to
     // approve certificates by hand.
     boolean joins = !facts.hostsOf(spec.nodes()).allMatch(HostFacts::isProvisioned);
@@ -100,6 +95,17 @@ public final class KubeadmObjects implements ObjectGroup {
         .filter(object -> isNeeded.test(object.id().name()))
         .filter(object -> hasKubeletBinding || !object.id().name().equals(KUBELET_CLIENT))
         .toList();
+  }
+
+  /** Before these releases, the API server's client certificate was an administrator's. */
+  static boolean hasKubeletBinding(KubernetesVersion version) {
+    KubernetesVersion first =
+        switch (version.minor()) {
+          case 34 -> new KubernetesVersion(1, 34, 8);
+          case 35 -> new KubernetesVersion(1, 35, 5);
+          default -> new KubernetesVersion(1, 36, 1);
+        };
+    return version.compareTo(first) >= 0;
   }
 
   @Override
