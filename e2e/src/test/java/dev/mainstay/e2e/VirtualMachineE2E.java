@@ -8,6 +8,7 @@ import dev.mainstay.playground.PlaygroundSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -84,6 +85,32 @@ final class VirtualMachineE2E {
     try (VirtualMachine machine = new VirtualMachine(CLUSTER, "selinux", folder)) {
       assertThat(machine.run("getenforce")).isEqualTo("Enforcing\n");
       joinsAndLeaves(machine, "s1");
+    }
+  }
+
+  /** Neither a dump nor a volume of another host has the labels that SELinux gives every file. */
+  @Test
+  void aHostWithSelinuxReceivesVolumesAndRestoresDumps(@TempDir Path backups) throws Exception {
+    try (BackupBucket bucket = new BackupBucket(CLUSTER, backups, Duration.ofMinutes(5));
+        VirtualMachine machine = new VirtualMachine(CLUSTER, "selinux", folder)) {
+      CLUSTER.set("addons", "{local-storage: {}}");
+      CLUSTER.set("volumes", bucket.volumes("never"));
+      CLUSTER.applyTwice();
+      FilesApp app = new FilesApp(CLUSTER, "app");
+      app.deploy();
+      app.annotate("mainstay.dev/backup-command='echo dumped'");
+      CLUSTER.succeeds("volumes", "backup", app.claim());
+      CLUSTER.set("workers", "{s1: " + machine.address + "}");
+      applyTo(machine);
+
+      CLUSTER.succeeds(
+          "volumes", "restore", app.claim(), "--as", "default/import", "--to", "s1", "--yes");
+      CLUSTER.succeeds("volumes", "move", app.claim(), "--to", "s1", "--yes");
+
+      app.awaitReady();
+      assertThat(app.node()).isEqualTo("s1");
+      assertThat(machine.run("cat " + FilesApp.PARENT + "/*_import.*/dump")).isEqualTo("dumped\n");
+      assertThat(machine.run("stat -c %C " + app.directory() + "/log")).contains(":object_r:");
     }
   }
 

@@ -163,6 +163,10 @@ final class VolumeBackupsE2E {
     assertThat(fails(1, "volumes", "backup", DATABASE_CLAIM)).contains("the backup command failed");
     assertThat(CLUSTER.status().findValuesAsString("code")).contains("volume-backup-failed");
     assertThat(ids(DATABASE_CLAIM)).isEqualTo(before);
+    assertThat(
+            workers().stream()
+                .map(node -> CLUSTER.tryOn(node, "cat /run/mainstay/dump-errors/*/*").stdout()))
+        .anyMatch(errors -> errors.contains("pg_dump"));
 
     CLUSTER.kubectl(annotate + "='pg_dump postgres; head -c 300000000 /dev/zero; echo the end'");
     assertThat(backUp(DATABASE_CLAIM).path("kind").asString()).isEqualTo("dump");

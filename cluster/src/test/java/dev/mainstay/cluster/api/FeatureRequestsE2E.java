@@ -2,6 +2,7 @@ package dev.mainstay.cluster.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.autopilot.RetirementRequests;
@@ -31,6 +32,7 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.rotation.TokenRequests;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
@@ -53,6 +55,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -231,6 +234,78 @@ final class FeatureRequestsE2E {
         .asString()
         .endsWith("Affected pods: default/web");
     assertThat(new FindLonePods(server).find(SPEC, facts(), drainOf("m1"))).isEmpty();
+  }
+
+  @Test
+  void onlyWhoMayExecSetsABackupCommand() throws Exception {
+    create(
+        Stream.of(
+                Scripts.resource("addons/builtin/local-storage/objects.yaml")
+                    .split("(?m)^---$", -1))
+            .filter(object -> object.contains("name: mainstay-backup-commands"))
+            .toArray(String[]::new));
+    server.shell(
+        """
+        kubectl create namespace dumps
+        kubectl create clusterrole storage --verb '*' --resource pvc,pvc/status,storageclasses
+        kubectl create clusterrolebinding storage --clusterrole storage --group system:authenticated
+        kubectl -n dumps create role exec --verb create --resource pods/exec
+        kubectl -n dumps create rolebinding exec --role exec --user operator
+        """);
+    String claim =
+        "create -f - <<< '---\n"
+            + "{kind: PersistentVolumeClaim, apiVersion: v1, metadata: {name: %s, annotations:"
+            + " {%s}}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1}}}}'"
+            + " --validate=false";
+    String command = "mainstay.dev/backup-command";
+    String withCommand = claim.formatted("dump", command + ": dump");
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> !isAdmitted("editor", withCommand + " --dry-run=server"));
+
+    for (String controller : List.of("statefulset-controller", "ephemeral-volume-controller")) {
+      assertThat(
+              isAdmitted(
+                  "system:serviceaccount:kube-system:" + controller,
+                  withCommand + " --dry-run=server"))
+          .as(controller)
+          .isTrue();
+    }
+    assertThat(isAdmitted("editor", claim.formatted("plain", ""))).isTrue();
+    assertThat(isAdmitted("editor", "annotate pvc plain " + command + "=id")).isFalse();
+    assertThat(
+            isAdmitted(
+                "editor",
+                "patch pvc plain --subresource status -p 'metadata: {annotations: {"
+                    + command
+                    + ": id}}'"))
+        .isFalse();
+    assertThat(isAdmitted("operator", "annotate pvc plain " + command + "=id")).isTrue();
+    assertThat(isAdmitted("editor", "annotate pvc plain mainstay.dev/backup-container=other"))
+        .isFalse();
+    assertThat(isAdmitted("editor", "annotate pvc plain other=value")).isTrue();
+    assertThat(isAdmitted("editor", "annotate pvc plain " + command + "-")).isTrue();
+    create(
+        "---\n"
+            + "{kind: StorageClass, apiVersion: storage.k8s.io/v1, metadata: {name: dumps,"
+            + " annotations: {"
+            + command
+            + ": id}}, provisioner: p}");
+    assertThat(
+            isAdmitted("operator", "annotate --overwrite storageclass dumps " + command + "=other"))
+        .isFalse();
+    server.shell(
+        "kubectl delete validatingadmissionpolicies,validatingadmissionpolicybindings"
+            + " mainstay-backup-commands");
+  }
+
+  /** Fails if anything else than the policy for backup commands rejects the request. */
+  private static boolean isAdmitted(String user, String arguments) throws InterruptedException {
+    String output =
+        server.shell(
+            "kubectl -n dumps --as %s %s 2>&1 && echo admitted || true".formatted(user, arguments));
+    assertThat(output).containsAnyOf("admitted", "A backup command runs inside a pod");
+    return output.contains("admitted");
   }
 
   @Test

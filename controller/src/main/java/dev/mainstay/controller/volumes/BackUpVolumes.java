@@ -66,7 +66,10 @@ final class BackUpVolumes {
       all.getFirst()
           .save(
               new Repository.Dump(
-                  containers.dump(first.options().get(ClaimOptions.CONTAINER), command)));
+                  containers.dump(
+                      first.options().get(ClaimOptions.CONTAINER),
+                      command,
+                      site.dumpErrors().resolve(first.volume().claim()))));
       all.getFirst().complete(start, Backup.Kind.DUMP, Optional.empty());
     } else if (!first.options().mayPause()) {
       saveLive(Optional.empty());

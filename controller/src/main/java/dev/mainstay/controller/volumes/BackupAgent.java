@@ -78,6 +78,7 @@ public final class BackupAgent {
                 new CopySpace(STATE.resolve("copies"), parent -> Reserve.of(Path.of("/"), parent)),
                 new Flushes(),
                 SCRIPT,
+                Path.of("/run/mainstay/dump-errors"),
                 this::pods,
                 this::isCurrent,
                 claims.isEmpty() ? SCHEDULED_READ_BACK : REQUESTED_READ_BACK),

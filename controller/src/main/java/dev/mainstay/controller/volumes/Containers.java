@@ -5,7 +5,11 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,6 +31,8 @@ import tools.jackson.databind.JsonNode;
 record Containers(List<Container> all, List<String> script) {
   /** A command that hangs would keep its volume from getting any backup. */
   private static final Duration LONGEST_SILENCE = Duration.ofMinutes(10);
+
+  private static final int ERROR_BYTES = 1 << 16;
 
   /** The marker follows only a complete output. A pipeline fails if any of its commands fails. */
   private static final String DUMP =
@@ -77,8 +83,13 @@ record Containers(List<Container> all, List<String> script) {
     return found;
   }
 
-  /** Runs {@code command} in the container {@code name}, or in the first one if that is empty. */
-  Programs.Input dump(String name, String command) {
+  /**
+   * Runs {@code command} in the container {@code name}, or in the first one if that is empty.
+   *
+   * @param errors gets the end of the command's error output. That may contain secrets, so it must
+   *     reach neither a message nor the log, which support bundles include
+   */
+  Programs.Input dump(String name, String command, Path errors) {
     Container container =
         all.stream()
             .filter(one -> name.isEmpty() || one.name().equals(name))
@@ -90,28 +101,55 @@ record Containers(List<Container> all, List<String> script) {
                         + " mounts the volume"));
     return out -> {
       String marker = UUID.randomUUID().toString();
-      // The errors of the command may contain secrets, so they stay in the log of this node.
+
       Process process =
           new ProcessBuilder(
                   step("exec", container.id(), "sh", "-c", DUMP, "mainstay", command, marker))
-              .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
+      CompletableFuture<byte[]> lastErrors =
+          CompletableFuture.supplyAsync(
+              () -> tail(process.getErrorStream()), Thread::startVirtualThread);
       try (InputStream in = process.getInputStream()) {
         process.getOutputStream().close();
         long size =
             copyWithout(marker.getBytes(StandardCharsets.US_ASCII), watched(in, process), out);
         int status = process.onExit().join().exitValue();
+        Files.createDirectories(
+            errors.getParent(),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.write(errors, lastErrors.completeOnTimeout(new byte[0], 5, TimeUnit.SECONDS).join());
         if (status != 0 || size <= 0) {
           throw new IllegalStateException(
               "the backup command "
                   + (status != 0
                       ? "failed"
-                      : size < 0 ? "sent a truncated output" : "printed nothing"));
+                      : size < 0 ? "sent a truncated output" : "printed nothing")
+                  + "; its errors are in "
+                  + errors
+                  + " on the node");
         }
       } finally {
         process.destroyForcibly();
       }
     };
+  }
+
+  /** The last {@link #ERROR_BYTES} of {@code stream}, so that a noisy command fills no disk. */
+  private static byte[] tail(InputStream stream) {
+    byte[] tail = new byte[0];
+    try (stream) {
+      for (byte[] part; (part = stream.readNBytes(ERROR_BYTES)).length > 0; ) {
+        int kept = Math.min(tail.length, ERROR_BYTES - part.length);
+        tail =
+            ByteBuffer.allocate(kept + part.length)
+                .put(tail, tail.length - kept, kept)
+                .put(part)
+                .array();
+      }
+      return tail;
+    } catch (IOException killed) {
+      return tail;
+    }
   }
 
   /** Kills {@code process} if one read takes too long. */

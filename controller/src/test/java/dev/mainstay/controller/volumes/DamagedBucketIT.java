@@ -279,6 +279,25 @@ final class DamagedBucketIT {
     assertThat(requests).hasValue(1);
   }
 
+  /** A kernel with SELinux would refuse the removal. Without it, the label is a plain attribute. */
+  @Test
+  @Tag("root")
+  void aRestoreLeavesSelinuxLabelsToTheNode() throws IOException {
+    String attributes =
+        "tar --xattrs --xattrs-include='*' -c %s | tar --xattrs --xattrs-include='*' -tvv";
+    node.sh(
+        "tar --format=posix --pax-option SCHILY.xattr.security.selinux:=label -C volumes/one -cf"
+            + " labelled.tar log && tar --xattrs --xattrs-include='*' -C volumes/one -xf"
+            + " labelled.tar");
+    assertThat(node.sh(attributes.formatted("volumes/one"))).contains("security.selinux");
+
+    restoresTheVolume(node.succeeds("one"));
+
+    assertThat(node.sh(attributes.formatted("restored/one")))
+        .contains("user.mainstay.series")
+        .doesNotContain("security.selinux");
+  }
+
   @Test
   void aFullBucketStillRestores() throws IOException {
     Backup good = node.succeeds("one");

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.controller.linux.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,7 +27,7 @@ final class DumpIT {
             List.of("bash", "-c", "set -o pipefail; \"${@:3}\" | " + link, "script"));
     return Programs.run(
         Duration.ofMinutes(1),
-        containers.dump("", command),
+        containers.dump("", command, directory.resolve("errors/claim")),
         "sh",
         "-c",
         "exec perl -e '$n += length while <STDIN>; print $n; open F, \">$ARGV[0]\"' "
@@ -36,6 +39,19 @@ final class DumpIT {
   void aLargeDumpArrivesWithoutItsMarker() {
     assertThat(save("head -c 3000001 /dev/zero", "cat").output()).isEqualTo("3000001");
     assertThat(directory.resolve("saved")).exists();
+  }
+
+  @Test
+  void theEndOfTheErrorsGoesOnlyToAPrivateFile() throws IOException {
+    Path errors = directory.resolve("errors/claim");
+
+    assertThatThrownBy(() -> save("seq 100000 >&2; echo password=sesame >&2; false", "cat"))
+        .hasMessageContaining(errors.toString())
+        .hasMessageNotContaining("sesame");
+
+    assertThat(errors).hasSize(1 << 16).content().endsWith("100000\npassword=sesame\n");
+    assertThat(Files.getPosixFilePermissions(directory.resolve("errors")))
+        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
   }
 
   @ParameterizedTest

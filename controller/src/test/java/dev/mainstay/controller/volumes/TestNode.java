@@ -193,6 +193,7 @@ final class TestNode implements AutoCloseable {
         new CopySpace(root.resolve("state/copies"), _ -> new Reserve(reserve, 0)),
         new Flushes(),
         script(),
+        root.resolve("dump-errors"),
         () -> pods,
         _ -> isCurrent,
         1 << 30);

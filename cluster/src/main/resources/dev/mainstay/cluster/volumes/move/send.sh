@@ -13,12 +13,17 @@ pass=$3
 shift 3
 export RSYNC_CONNECT_PROG="$tools/bin/socat -b 262144 - 'OPENSSL:$address:$port,connect-timeout=10,$tls'"
 
+# The target keeps its own SELinux labels, because its kernel forbids their removal. It gets these rules only if the pass deletes files.
+# Without the second rule, the first one would make rsync copy the attributes that it skips by default.
+attributes=(--filter='-x security.selinux' --filter='-x system.*')
+
 # While the pods run, files can vanish (status 24) or shrink (status 23).
 copy() {
   local status
   for _ in 1 2 3; do
     status=0
-    "$rsync" -aHAXS --numeric-ids --modify-window=-1 --whole-file --no-compress "$@" "$directory/" "rsync://target/$position/" || status=$?
+    "$rsync" -aHAXS --numeric-ids --modify-window=-1 --whole-file --no-compress "${attributes[@]}" "$@" \
+      "$directory/" "rsync://target/$position/" || status=$?
     [ "$pass" != last ] || break
     case $status in 23) ;; 24) return 0 ;; *) break ;; esac
   done
@@ -33,7 +38,7 @@ for ((position = 0; $# > 0; position++)); do
   # A write to a mapped page changes no timestamp while that page is dirty.
   [ "$pass" = last ] || sync -f "$directory"
   case $pass in
-    first) copy ;;
+    first) copy --delete-during ;;
     # Files are deleted first, so that the target needs no room for two copies.
     verify) copy --delete-before --checksum ;;
     *)
@@ -45,7 +50,7 @@ for ((position = 0; $# > 0; position++)); do
         touch -r $session/previous $session/started
       fi
       if [ -s $session/changed ]; then
-        copy --checksum --from0 --files-from $session/changed --ignore-missing-args
+        copy --delete-during --checksum --from0 --files-from $session/changed --ignore-missing-args
       fi
       ;;
   esac

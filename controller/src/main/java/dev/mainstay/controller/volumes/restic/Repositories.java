@@ -91,7 +91,11 @@ public final class Repositories {
    * If the bucket is full, or a dead node has locked the repository, it runs without one: nobody
    * else can get a lock then either.
    */
-  public String restore(String claim, List<String> arguments) {
+  public String restore(String claim, List<String> command) {
+    // restic removes the attributes that the backup does not have, which SELinux forbids for
+    // labels.
+    List<String> arguments =
+        Stream.concat(command.stream(), Stream.of("--exclude-xattr=security.selinux")).toList();
     try {
       Programs.Result result = of(claim).tryRun(arguments);
       if (result.status() != ResticErrors.LOCKED

@@ -49,6 +49,39 @@ metadata:
   name: mainstay-local-storage
 spec: {policyName: mainstay-local-storage, validationActions: [Deny]}
 ---
+# A node runs a backup command in a container as `kubectl exec` would. The policy also exists without backups, which may be turned on later.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: mainstay-backup-commands
+spec:
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [persistentvolumeclaims, persistentvolumeclaims/status]}
+      - {apiGroups: [storage.k8s.io], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [storageclasses]}
+  matchConditions:
+    - name: sets-a-command-or-its-container
+      expression: >-
+        ['mainstay.dev/backup-command', 'mainstay.dev/backup-container'].exists(key,
+        object.metadata.?annotations[?key].orValue('') != (oldObject == null ? '' : oldObject.metadata.?annotations[?key].orValue('')) &&
+        (object.metadata.?annotations[?key].orValue('') != '' || key.endsWith('container')))
+  variables:
+    - {name: scope, expression: "object.metadata[?'namespace'].orValue('')"}
+  validations:
+    # Controllers copy the annotations from the template of a workload, whose author chooses the commands of its pods anyway.
+    - expression: >-
+        authorizer.group('').resource('pods').subresource('exec').namespace(variables.scope).check('create').allowed() ||
+        (oldObject == null && (authorizer.group('').resource('pods').namespace(variables.scope).check('create').allowed() ||
+        request.userInfo.username == 'system:serviceaccount:kube-system:ephemeral-volume-controller'))
+      reason: Forbidden
+      message: A backup command runs inside a pod. To set it or its container, you need the permission to create pods/exec.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: mainstay-backup-commands
+spec: {policyName: mainstay-backup-commands, validationActions: [Deny]}
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
