@@ -40,6 +40,7 @@ nav:
           - examples/README.md
       - Configure the network:
           - docs/tasks/networks.md
+          - docs/tasks/encrypt-traffic.md
           - docs/tasks/network-policies.md
           - docs/tasks/firewall.md
           - docs/tasks/dns.md
@@ -139,6 +140,7 @@ nav:
       - docs/design/health-checks.md
       - docs/design/outcomes.md
       - docs/design/firewall.md
+      - docs/design/encryption.md
       - docs/design/servers.md
       - docs/design/node-failover.md
       - docs/design/autopilot.md
@@ -148,6 +150,7 @@ nav:
   - Benchmarks:
       - bench/README.md
       - bench/addons/RESULTS.md
+      - bench/encryption/RESULTS.md
       - bench/etcd/RESULTS.md
       - bench/volumes/RESULTS.md
       - bench/backups/RESULTS.md
@@ -202,3 +205,4 @@ nav:
           - docs/decisions/0037-volumes.md
           - docs/decisions/0038-public-ingress.md
           - docs/decisions/0039-disks-are-the-evidence.md
+          - docs/decisions/0040-wireguard.md

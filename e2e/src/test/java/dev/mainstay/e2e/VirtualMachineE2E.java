@@ -1,6 +1,7 @@
 package dev.mainstay.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.e2e.Program.Result;
 import dev.mainstay.playground.PlaygroundProgress;
@@ -60,6 +61,25 @@ final class VirtualMachineE2E {
       assertThat(reset.exit()).as(reset.toString()).isZero();
       assertThat(machine.run(SharedCluster.SNAPSHOT).lines())
           .containsExactlyElementsOf(before.lines().toList());
+    }
+  }
+
+  @Test
+  void aWorkerWithWireGuardInItsKernelTalksToOneWithWireGuardGo() throws IOException {
+    try (VirtualMachine machine = new VirtualMachine(CLUSTER, "unstable", folder);
+        Eavesdropper capture = new Eavesdropper(CLUSTER)) {
+      Path file = CLUSTER.playground.clusterFile();
+      Files.writeString(file, Files.readString(file) + "workers:\n  v1: " + machine.address + "\n");
+      applyTo(machine);
+      assertThat(machine.run("ip -d link show flannel.wg; ps -eo comm"))
+          .contains("wireguard ")
+          .doesNotContain("wireguard-go");
+
+      new ChattyPods(CLUSTER::kubectl).awaitAllPairs(2);
+
+      await().atMost(Duration.ofSeconds(30)).until(() -> capture.largePackets(7447) > 20);
+      assertThat(capture.hasSeen(ChattyPods.MARKER)).isFalse();
+      CLUSTER.isHealthy(Duration.ofMinutes(2));
     }
   }
 
