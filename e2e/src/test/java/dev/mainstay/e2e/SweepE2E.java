@@ -401,6 +401,11 @@ final class SweepE2E {
     }
     await().atMost(Duration.ofMinutes(3)).until(() -> CLUSTER.mainstay("verify").exit() == 0);
     CLUSTER.isHealthy(Duration.ofMinutes(2));
+    new Secrets(CLUSTER).areEncrypted(SharedCluster.MASTERS);
+    try (IsolatedPods pods =
+        new IsolatedPods(CLUSTER, "m3." + SharedCluster.DOMAIN, "w1." + SharedCluster.DOMAIN, 2)) {
+      pods.check(true);
+    }
     assertThat(REMAINING.values()).allMatch(Set::isEmpty);
     assertThat(USED).isEqualTo(HARMLESS.keySet());
     System.out.println("e2e: the sweep: " + COUNTS);
