@@ -14,7 +14,7 @@ if [ "$ip" = 4 ]; then
 else
   vxlan=flannel-v6.1 mtu=1430 link=64 nodad=nodad
   node() { echo "2001:db8::$1"; }
-  pods() { echo "fd00:$1::$2"; }
+  pods() { echo "fd00:10:244:$1::$2"; }
 fi
 declare -a hosts services
 on() { nsenter -t "${hosts[$1]}" -m -n "${@:2}"; }
@@ -35,7 +35,6 @@ for host in 1 2; do
   ip link add "wire$host" up master wire type veth peer host0 netns $!
   on $host bash -e << EOF
 cp -r $files/etc/mainstay /etc
-ln -s /run /var/run 2> /dev/null || true
 mkdir /run/flannel
 echo FLANNEL_MTU=$mtu > /run/flannel/subnet.env
 for setting in ipv4/ip_forward ipv4/conf/{all,default}/rp_filter ipv6/conf/all/forwarding; do echo 1 > /proc/sys/net/\$setting; done

@@ -1,4 +1,5 @@
 package dev.mainstay.cluster.network.wireguard;
+import dev.mainstay.model.Cidr;
 
 import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.hosts.TunnelState;
@@ -34,10 +35,10 @@ final class TunnelFiles {
         new HostFile(
             SETTINGS,
             "644",
-            "families='%s' network_mtu=%s vxlan_overhead=%d wireguard_overhead=%d\n"
+            "networks='%s' network_mtu=%s vxlan_overhead=%d wireguard_overhead=%d\n"
                 .formatted(
                     network.pods().all().stream()
-                        .map(pods -> pods.isIpv6() ? "-6" : "-4")
+                        .map(Cidr::toString)
                         .collect(Collectors.joining(" ")),
                     network.mtu().isPresent() ? network.mtu().getAsInt() : "",
                     vxlanOverhead(spec),

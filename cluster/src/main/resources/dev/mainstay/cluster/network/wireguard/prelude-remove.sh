@@ -7,7 +7,7 @@ remove_wireguard() {
   stop_units $unit
   printf '%s inet mainstay-wireguard\n' table 'delete table' | nft -f - || die "the filter of the WireGuard tunnel cannot be deleted"
   for family in -4 -6; do
-    delete_rule $family "$vxlan_rule"
+    delete_traffic_rules $family
     delete_rule $family "$probe_rule"
     ip $family route flush table $wireguard_table 2> /dev/null || true
   done

@@ -11,7 +11,7 @@ list_wireguard() {
   local family
   timeout 10 nft -t list table inet mainstay-wireguard
   for family in -4 -6; do
-    printf '%s\n' "rule show table $wireguard_table" "route show table $wireguard_table" | ip $family -force -batch -
+    printf '%s\n' "rule show priority "{47,48,32740,32741} "route show table $wireguard_table" | ip $family -force -batch -
   done
   wg show $wireguard dump | awk 'NR == 1 {print $2, $3} NR > 1 {print $1, $4 | "sort"}'
 } 2>&1

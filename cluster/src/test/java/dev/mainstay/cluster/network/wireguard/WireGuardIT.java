@@ -82,7 +82,7 @@ final class WireGuardIT extends ScriptSandbox {
                 report 1 'down|silent|mode'
                 on 1 $mode send down; on 2 $mode send down; on 1 $mode standby down; traffic
                 on 2 $mode standby down; stop 1; on 1 $mode absent; traffic; pod_mtu
-                on 1 bash -c 'nft list tables; ip -$0 rule | grep 7447; ip -$0 route show table 7447; ls /etc/mainstay /run/mainstay/wireg*' $ip 2> /dev/null
+                on 1 bash -c 'nft list tables; ip -$0 rule | grep -v ^0 | grep -v ^3276; ip -$0 route show table 7447; ls /etc/mainstay /run/mainstay/wireg*' $ip 2> /dev/null
                 """))
         .containsExactly(
             PLAIN,
@@ -113,6 +113,19 @@ final class WireGuardIT extends ScriptSandbox {
                 start 1; await passes 1; traffic; report 1 down
                 """))
         .containsExactly(ENCRYPTED, CLOSED, "wireguard-down 1", CLOSED, CLOSED, ENCRYPTED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, ip, 10.244.2.0/24", "6, ip6, fd00:10:244:2::/64"})
+  void packetsForAPodDoNotFollowTheDefaultRoute(int family, String protocol, String network) throws Exception {
+    assertThat(run(family, true, """
+        connect; passes
+        on 1 ip route del %2$s; on 1 ip route add default via "$(node 2)"
+        nft 'add rule bridge wire passed %1$s daddr %2$s counter'
+        leaks() { passes 0.3; nft list table bridge wire | grep -q 'packets 0 ' && echo no || echo yes; }
+        leaks; on 1 $mode standby down; leaks
+        """.formatted(protocol, network)))
+        .containsExactly("no", "yes");
   }
 
   @Test

@@ -3,16 +3,18 @@
 set -o pipefail
 
 # A routing rule and a filter each keep clear text off the network, because other programs may delete one of them.
-# shellcheck disable=SC2154  # families
 route_packets() {
-  local family status=0
-  for family in $families; do
+  local network family status=0
+  for network in $networks; do
+    find_family "$network"
     ip "$family" route replace unreachable default metric 4096 table $wireguard_table proto kernel || status=1
     if [ "$mode" = standby ]; then
-      delete_rule "$family" "$vxlan_rule"
+      delete_traffic_rules "$family"
       add_rule "$family" "$probe_rule" || status=1
     else
       add_rule "$family" "$vxlan_rule" || status=1
+      add_rule "$family" "from $network to $network suppress_prefixlength $((${network#*/} - 1)) $pod_route_rule" &&
+        add_rule "$family" "from $network to $network $pod_drop_rule" || status=1
       delete_rule "$family" "$probe_rule"
     fi
     [ "$family" = -4 ] || forget_ipv6_routes || status=1
@@ -64,31 +66,36 @@ print_configuration() {
     {for (i = 3; i <= NF; i++) print "AllowedIPs = " $i}' $wireguard_peers
 }
 connect_peers() {
-  local family
+  local network family
   [ -e /sys/class/net/$wireguard ] || return
   # Without its list, a running tunnel keeps its peers.
   [ ! -f $wireguard_peers ] && [ -n "$(wg show $wireguard peers)" ] || print_configuration | wg syncconf $wireguard /dev/stdin || return
   # Even the loose reverse path filter drops all packets on an interface without an address.
   ip address replace 127.74.47.1/32 dev $wireguard scope host && ip link set $wireguard up || return
-  for family in $families; do ip "$family" route replace default dev $wireguard table $wireguard_table proto kernel || return; done
+  for network in $networks; do
+    find_family "$network"
+    ip "$family" route replace default dev $wireguard table $wireguard_table proto kernel || return
+  done
 }
 load() (
   flock -w 30 5 || die "another process has been configuring the WireGuard tunnel for 30 seconds"
+  # The filter needs no settings, so it is loaded even without them.
+  networks=''
   # shellcheck source=/dev/null
-  . /etc/mainstay/wireguard.env || families='-4 -6'
+  . /etc/mainstay/wireguard.env || true
   read_wireguard_mode
   lower_mtus || true
   # The senders' addresses have routes through another interface. udev may reset this after the interface has appeared.
   filter=/proc/sys/net/ipv4/conf/$wireguard/rp_filter
   [ ! -e $filter ] || [ "$(< $filter)" = 2 ] || echo 2 > $filter
-  wanted="$mode $families $([ ! -f $wireguard_peers ] || sha256sum < $wireguard_peers)"
+  wanted="$mode $networks $([ ! -f $wireguard_peers ] || sha256sum < $wireguard_peers)"
   [ -s /etc/mainstay/wireguard.key ] && [ -f $wireguard_state.loaded ] && [ "$wanted" = "$(< $wireguard_state.loaded)" ] &&
     is_wireguard_intact && exit 0
   rm -f $wireguard_state.{loaded,listed}
   status=0
   route_packets || status=1
   filter_packets || status=1
-  create_key && connect_peers && [ $status = 0 ] || exit 1
+  [ -n "$networks" ] && create_key && connect_peers && [ $status = 0 ] || exit 1
   list_wireguard > $wireguard_state.listed
   echo "$wanted" > $wireguard_state.loaded
 ) 5>> $wireguard_state.lock
