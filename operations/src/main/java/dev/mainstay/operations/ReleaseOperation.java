@@ -26,6 +26,8 @@ public final class ReleaseOperation extends SinglePlanOperation {
   protected PreparedPlan prepare(ManagedCluster cluster, Hosts hosts) throws InterruptedException {
     ReleaseCluster release = new ReleaseCluster(hosts, cluster.clock());
     Plan<Action> plan = release.plan(cluster.spec());
+    boolean decrypts =
+        plan.steps().stream().anyMatch(step -> step.action() instanceof StopEncrypting);
     Proposal.Wording wording =
         new Proposal.Wording(
             Message.from("Nothing to release. Mainstay manages none of these hosts."),
@@ -35,6 +37,9 @@ public final class ReleaseOperation extends SinglePlanOperation {
                     + " `--patches "
                     + KubeadmConfig.PATCHES
                     + "` to `kubeadm upgrade`, and install new binaries in /usr/local/bin."
+                    + (decrypts
+                        ? "\n    Pods now send their traffic between nodes in clear text."
+                        : "")
                     + (cluster.spec().adopt().isPresent()
                         ? "\n"
                             + "    Remove the key `adopt` from the cluster file. Otherwise,"
@@ -46,7 +51,7 @@ public final class ReleaseOperation extends SinglePlanOperation {
             "This stops the etcd backups and the automatic certificate renewal of cluster "
                 + cluster.spec().name()
                 + "."
-                + (plan.steps().stream().anyMatch(step -> step.action() instanceof StopEncrypting)
+                + (decrypts
                     ? " Its pods then send their traffic between nodes in clear text."
                     : ""));
     return PreparedPlan.of(

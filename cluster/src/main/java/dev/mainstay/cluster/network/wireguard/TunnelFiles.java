@@ -1,10 +1,10 @@
 package dev.mainstay.cluster.network.wireguard;
-import dev.mainstay.model.Cidr;
 
 import dev.mainstay.cluster.hosts.HostService;
 import dev.mainstay.cluster.hosts.TunnelState;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
 import java.util.ArrayList;

@@ -117,14 +117,20 @@ final class WireGuardIT extends ScriptSandbox {
 
   @ParameterizedTest
   @CsvSource({"4, ip, 10.244.2.0/24", "6, ip6, fd00:10:244:2::/64"})
-  void packetsForAPodDoNotFollowTheDefaultRoute(int family, String protocol, String network) throws Exception {
-    assertThat(run(family, true, """
-        connect; passes
-        on 1 ip route del %2$s; on 1 ip route add default via "$(node 2)"
-        nft 'add rule bridge wire passed %1$s daddr %2$s counter'
-        leaks() { passes 0.3; nft list table bridge wire | grep -q 'packets 0 ' && echo no || echo yes; }
-        leaks; on 1 $mode standby down; leaks
-        """.formatted(protocol, network)))
+  void packetsForAPodDoNotFollowTheDefaultRoute(int family, String protocol, String network)
+      throws Exception {
+    assertThat(
+            run(
+                family,
+                true,
+                """
+                connect; passes
+                on 1 ip route del %2$s; on 1 ip route add default via "$(node 2)"
+                nft 'add rule bridge wire passed %1$s daddr %2$s counter'
+                leaks() { passes 0.3; nft list table bridge wire | grep -q 'packets 0 ' && echo no || echo yes; }
+                leaks; on 1 $mode standby down; leaks
+                """
+                    .formatted(protocol, network)))
         .containsExactly("no", "yes");
   }
 
