@@ -27,6 +27,7 @@ import dev.mainstay.cluster.nodes.settings.KubeProxyFeature;
 import dev.mainstay.cluster.nodes.shutdown.ShutdownFeature;
 import dev.mainstay.cluster.objects.ObjectHealth;
 import dev.mainstay.cluster.objects.PlanObjects;
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
@@ -98,10 +99,17 @@ public final class Features {
     return ALL.stream().flatMap(feature -> feature.objects(spec).stream()).toList();
   }
 
-  /** {@code observe} with the files and objects that the features need. */
+  /**
+   * {@code observe} with the files and objects that the features need. The defaults of the cluster
+   * are not known yet, so it also reads the objects that only a new cluster has.
+   */
   public static Observe snapshot(Observe observe) {
     return observe.including(
-        paths(), spec -> objects(spec).stream().flatMap(ObjectHealth::reads).toList());
+        paths(),
+        file ->
+            objects(EffectiveSpec.ofNewCluster(file)).stream()
+                .flatMap(ObjectHealth::reads)
+                .toList());
   }
 
   /** The files of all features. */

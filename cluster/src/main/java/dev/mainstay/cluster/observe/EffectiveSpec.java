@@ -55,7 +55,10 @@ public final class EffectiveSpec {
     return managesEncryption(selected, facts) ? spec.withDefaults(EncryptionFile.SETTINGS) : spec;
   }
 
-  /** {@code file} with the defaults of a new cluster that decide which artifacts it needs. */
+  /**
+   * {@code file} with the defaults of a new cluster that decide which artifacts and objects it
+   * needs.
+   */
   public static ClusterSpec ofNewCluster(ClusterSpec file) {
     return PodEncryptionKey.asNewCluster(withClusterDefaults(file, ClusterIds.generate()));
   }

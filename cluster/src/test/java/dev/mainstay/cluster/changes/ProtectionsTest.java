@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.addons.Pack;
+import dev.mainstay.cluster.Features;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
@@ -21,6 +22,7 @@ import dev.mainstay.cluster.objects.AdminAccess;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
+import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.engine.Plan;
@@ -32,6 +34,7 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.model.components.ProfileSettings;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -159,6 +162,16 @@ final class ProtectionsTest {
     }
     assertThat(ClusterApi.recordedIn(stored(NEW, file(""))).orElseThrow().settings())
         .isEqualTo(plain.settings());
+  }
+
+  @Test
+  void aSnapshotReadsTheObjectsThatOnlyADefaultRequires() throws InterruptedException {
+    FakeHosts hosts = new FakeHosts();
+    Features.snapshot(new Observe(hosts, Clock.systemUTC()))
+        .ask(file(""), file("").masters().getFirst());
+
+    assertThat(hosts.ran.getFirst().arguments())
+        .anyMatch(path -> path.endsWith("/clusterroles/mainstay-network-policies"));
   }
 
   @Test
