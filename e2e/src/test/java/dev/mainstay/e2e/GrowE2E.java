@@ -99,7 +99,9 @@ final class GrowE2E {
     assertThat(CLUSTER.on("m1", "ps -ww -o args= -C kube-apiserver"))
         .as("only new clusters get the baseline profile")
         .doesNotContain("--profiling");
-    new Secrets(CLUSTER).areEncrypted(List.of("m1"));
+    Secrets secrets = new Secrets(CLUSTER);
+    secrets.create("upgraded");
+    secrets.areEncrypted(List.of("m1"));
     assertThat(CLUSTER.on("w1", "systemctl show -p MainPID mainstay-proxy"))
         .as("no session is lost for the HAProxy that Mainstay brings now")
         .isEqualTo(proxy);

@@ -27,7 +27,7 @@ final class PoliciesE2E {
             new IsolatedPods(
                 CLUSTER, "m1." + SharedCluster.DOMAIN, "w1." + SharedCluster.DOMAIN, 2);
         ZoneServer zones = new ZoneServer(CLUSTER)) {
-      new Secrets(CLUSTER).areEncrypted(SharedCluster.MASTERS);
+
       CLUSTER.set("dns", "{forward: {corp.example: [%s]}}".formatted(zones.address()));
       CLUSTER.applyTwice();
       SharedCluster.NODES.forEach(

@@ -214,10 +214,12 @@ final class SweepE2E {
             .filter(id -> !namespaces.contains(id) && !id.equals(ADMINISTRATORS))
             .toList();
     // Without the stored configuration, the objects of flannel and of the policy controller are
-    // expected only while their DaemonSets exist.
+    // expected only while their DaemonSets exist, and WireGuard's only with its list of peers.
     List<String> workloads =
         others.stream()
-            .filter(id -> id.matches("DaemonSet/(kube-flannel/.*|.*-network-policies)"))
+            .filter(id ->
+                id.matches(
+                    "DaemonSet/(kube-flannel/.*|.*-network-policies)|ConfigMap/.*-wireguard"))
             .toList();
     List<String> first = others.stream().filter(id -> !workloads.contains(id)).toList();
     delete(first);
@@ -233,7 +235,10 @@ final class SweepE2E {
     CLUSTER.applyChangesNothing();
     delete(workloads);
     assertThat(problems())
-        .contains("DaemonSet kube-flannel/kube-flannel-ds", "policies-not-enforced");
+        .contains(
+            "DaemonSet kube-flannel/kube-flannel-ds",
+            "policies-not-enforced",
+            "wireguard-peers-outdated");
     delete(namespaces);
     repair();
     areBack("objects", objects, objects());
@@ -401,7 +406,9 @@ final class SweepE2E {
     }
     await().atMost(Duration.ofMinutes(3)).until(() -> CLUSTER.mainstay("verify").exit() == 0);
     CLUSTER.isHealthy(Duration.ofMinutes(2));
-    new Secrets(CLUSTER).areEncrypted(SharedCluster.MASTERS);
+    Secrets secrets = new Secrets(CLUSTER);
+    secrets.create("swept");
+    secrets.areEncrypted(SharedCluster.MASTERS);
     try (IsolatedPods pods =
         new IsolatedPods(CLUSTER, "m3." + SharedCluster.DOMAIN, "w1." + SharedCluster.DOMAIN, 2)) {
       pods.check(true);
