@@ -12,6 +12,9 @@ final class BackupBucket implements AutoCloseable {
   final Path secretKey;
   private final S3Server server;
 
+  /** The access key for volumes must not reach the etcd backups. */
+  private final S3Server etcdServer;
+
   BackupBucket(Cluster cluster, Path directory) throws IOException, InterruptedException {
     this(cluster, directory, Duration.ZERO);
   }
@@ -26,6 +29,7 @@ final class BackupBucket implements AutoCloseable {
                 "ip", "-o", "route", "get", cluster.playground.hosts().getFirst().address().value())
             .replaceFirst("(?s).* src (\\S+) .*", "$1");
     server = new S3Server(address, directory.resolve("s3"), cacheTime);
+    etcdServer = new S3Server(address, directory.resolve("s3"), cacheTime, "unused");
   }
 
   /** The lines for the cluster file. */
@@ -37,7 +41,7 @@ final class BackupBucket implements AutoCloseable {
         recipient: %s
         s3: {url: "%s/backups/k8s", accessKey: %s, secretKey: {file: %s}}
     """
-        .formatted(EtcdE2E.RECIPIENT, server.url(), S3Server.ACCESS_KEY, secretKey);
+        .formatted(EtcdE2E.RECIPIENT, etcdServer.url(), S3Server.ACCESS_KEY, secretKey);
   }
 
   /** The value of the key {@code volumes}. */
@@ -48,6 +52,7 @@ final class BackupBucket implements AutoCloseable {
 
   void stop() {
     server.close();
+    etcdServer.close();
   }
 
   @Override

@@ -33,6 +33,12 @@ public final class S3Server implements AutoCloseable {
    */
   public S3Server(String address, Path directory, Duration cacheTime)
       throws IOException, InterruptedException {
+    this(address, directory, cacheTime, OTHER_ACCESS_KEY);
+  }
+
+  /** With another second identity, the server rejects {@link #OTHER_ACCESS_KEY}. */
+  public S3Server(String address, Path directory, Duration cacheTime, String secondAccessKey)
+      throws IOException, InterruptedException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName(address))) {
       port = free.getLocalPort();
@@ -47,7 +53,7 @@ public final class S3Server implements AutoCloseable {
                 directory.toString(),
                 "--addr=" + address + ":" + port,
                 "--dir-cache-time=" + cacheTime.toSeconds() + "s",
-                "--auth-key=" + OTHER_ACCESS_KEY + "," + SECRET_KEY,
+                "--auth-key=" + secondAccessKey + "," + SECRET_KEY,
                 "--auth-key=" + ACCESS_KEY + "," + SECRET_KEY)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -22,11 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * Lists and reads the objects in the backup bucket from the control machine, which never writes to
- * it. Names do not include the bucket's prefix. Methods throw {@link Failure.Failed} with {@link
+ * Lists and reads the objects in the backup bucket from the control machine, which never changes
+ * them. Names do not include the bucket's prefix. Methods throw {@link Failure.Failed} with {@link
  * BucketError#BUCKET_ACCESS_DENIED} or {@link BucketError#BUCKET_UNAVAILABLE}.
  */
 public final class Bucket implements AutoCloseable {
@@ -156,18 +157,35 @@ public final class Bucket implements AutoCloseable {
     }
   }
 
-  private Optional<InputStream> get(String url) throws InterruptedException {
+  /** Whether the credentials may delete objects. It tries one that does not exist. */
+  public boolean allowsDeletion() throws InterruptedException {
+    HttpResponse<InputStream> response = send("DELETE", url("access-check-" + UUID.randomUUID()));
+    String body = text(network.guarded(response.body()));
+    int status = response.statusCode();
+    if (status >= 500 || status == 429) {
+      throw unavailable("HTTP " + status);
+    }
+    return status / 100 == 2 || elements(body, "Code").contains("NoSuchKey");
+  }
+
+  private HttpResponse<InputStream> send(String method, String url) throws InterruptedException {
     URI uri = URI.create(url);
     HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(network.answer());
+    if (method.equals("DELETE")) {
+      request.DELETE();
+    }
     new SignatureV4(access.accessKey(), access.secretKey(), spec.signingRegion())
-        .headers("GET", uri, new byte[0], clock.instant())
+        .headers(method, uri, new byte[0], clock.instant())
         .forEach(request::header);
-    HttpResponse<InputStream> response;
     try {
-      response = client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+      return client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
     } catch (IOException broken) {
       throw unavailable(broken);
     }
+  }
+
+  private Optional<InputStream> get(String url) throws InterruptedException {
+    HttpResponse<InputStream> response = send("GET", url);
     InputStream body = network.guarded(response.body());
     if (response.statusCode() == 200) {
       return Optional.of(body);

@@ -22,6 +22,7 @@ import dev.mainstay.model.VolumeBackupSpec;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -78,27 +79,36 @@ public final class VolumeBackupsFeature implements Feature {
         : List.of();
   }
 
-  /**
-   * Refuses a wrong password. A bucket that this machine cannot read is only a warning, because the
-   * nodes may reach it.
-   */
   @Override
   public List<Problem> review(Hosts hosts, PlanInput input, Plan<Action> plan)
       throws InterruptedException {
     Optional<VolumeBackupSpec> backup = VolumeBackupKeys.of(input.spec());
-    if (backup.isEmpty()
-        || plan.steps().stream()
-            .flatMap(step -> step.action().writtenFiles().stream())
-            .noneMatch(file -> file.path().equals(BackupFiles.SECRETS))) {
+    if (backup.isEmpty()) {
+      return List.of();
+    }
+    List<Problem> warnings = new ArrayList<>(new CheckKeyScope(input).check(backup.get()));
+    warnings.addAll(checkPassword(hosts, input, plan, backup.get()));
+    return warnings;
+  }
+
+  /**
+   * Refuses a wrong password. A bucket that this machine cannot read is only a warning, because the
+   * nodes may reach it.
+   */
+  private static List<Problem> checkPassword(
+      Hosts hosts, PlanInput input, Plan<Action> plan, VolumeBackupSpec backup)
+      throws InterruptedException {
+    if (plan.steps().stream()
+        .flatMap(step -> step.action().writtenFiles().stream())
+        .noneMatch(file -> file.path().equals(BackupFiles.SECRETS))) {
       return List.of();
     }
     CheckPassword password =
         new CheckPassword(
-            backup.get().bucket().url().toString(),
-            backup.get().password().reveal("volumes.backup.password", System.getenv()));
+            backup.bucket().url().toString(),
+            backup.password().reveal("volumes.backup.password", System.getenv()));
     try (Bucket bucket =
-        new Bucket(
-            new BucketAccess(backup.get().bucket(), BackupFiles.BUCKET_KEY), Clock.systemUTC())) {
+        new Bucket(new BucketAccess(backup.bucket(), BackupFiles.BUCKET_KEY), Clock.systemUTC())) {
       password.against(bucket);
       return List.of();
     } catch (Failure.Failed unusable) {
