@@ -21,7 +21,7 @@ empty_hosts() {
   "${java[@]}" dev.mainstay.e2e.BenchSetup hosts $name
   [ "$layers" = fetched ] || return 0
   printf 'upstream:\n  mirrors:\n' >> "$file"
-  for server in dl.k8s.io github.com registry.k8s.io ghcr.io; do echo "    $server: http://$(gateway):8079/$server" >> "$file"; done
+  for server in dl.k8s.io github.com registry.k8s.io ghcr.io docker.io; do echo "    $server: http://$(gateway):8079/$server" >> "$file"; done
 }
 # Serves the built bundle in upstream's formats on the hosts' network, and fetches it into a cache of its own.
 fetch_bundle() {

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Prepares the playground `shop` for docs/tutorial.md, without an account or the internet. It needs root and Go.
-# The host `services` gets Pebble as the ACME server, Pebble's DNS server, and an S3 server. `mainstay playground down --name shop`
+# The host `services` gets Pebble as the ACME server, Pebble's DNS server, and two S3 servers. `mainstay playground down --name shop`
 # removes everything.
 set -euo pipefail
 example=$(cd "$(dirname "$0")/.." && pwd)
@@ -42,10 +42,11 @@ cat > pebble.json << JSON
 JSON
 tar -ch pebble.{key,pem,json} -C "$pebble" pebble pebble-challtestsrv -C "$(dirname "$(command -v rclone)")" rclone | on_services "
   tar -xC /srv
-  mkdir -p /srv/s3/shop-etcd /srv/s3/shop-volumes
+  mkdir -p /srv/etcd/shop-etcd /srv/s3/shop-volumes
   systemd-run -q -u dns /srv/pebble-challtestsrv -dnsserver :53 -defaultIPv4= -defaultIPv6= -doh= -http01= -https01= -tlsalpn01=
   systemd-run -q -u pebble -E PEBBLE_VA_NOSLEEP=1 -E PEBBLE_AUTHZREUSE=0 /srv/pebble -config /srv/pebble.json -dnsserver 127.0.0.1:53
-  systemd-run -q -u s3 /srv/rclone --config /dev/null serve s3 /srv/s3 --addr :9000 --auth-key etcd,playground --auth-key volumes,playground"
+  systemd-run -q -u s3 /srv/rclone --config /dev/null serve s3 /srv/s3 --addr :9000 --auth-key volumes,playground
+  systemd-run -q -u s3-etcd /srv/rclone --config /dev/null serve s3 /srv/etcd --addr :9001 --auth-key etcd,playground"
 curl -fs --noproxy '*' --retry 10 --retry-connrefused --cacert pebble.pem "https://$services:15000/roots/0" -o pebble-root.pem ||
   { echo "Pebble has not started. To see why, run: mainstay playground exec --name shop services -- journalctl -u pebble" >&2; exit 1; }
 echo "nameserver $services" > resolv.conf
@@ -66,6 +67,7 @@ sed "s|^  hetzner: .*|  command: provider\n$id|
   s|^  machine: .*|  machine: {type: small, locations: [a, b, c], image: debian-12}|
   s|after: 5m|after: 30s|
   s|recipient: .*|recipient: $(age-keygen -y etcd.key)|
+  s|https://s3.example.com/shop-etcd|http://$services:9001/shop-etcd|
   s|https://s3.example.com|http://$services:9000|
   s|{env: ETCD_S3_KEY}|etcd|; s|{env: VOLUMES_S3_KEY}|volumes|; s|{env: [A-Z3_]*}|playground|
   s|shop.example.com|shop.example.test|

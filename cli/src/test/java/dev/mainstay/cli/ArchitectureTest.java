@@ -416,6 +416,6 @@ final class ArchitectureTest {
                 .flatMap(type -> Stream.of(type.reflect().getEnumConstants()))
                 .map(ErrorCode.class::cast))
         .isNotEmpty()
-        .allMatch(ErrorCode::concernsVolumes);
+        .allMatch(ErrorCode::concernsOnlyWorkloads);
   }
 }

@@ -14,10 +14,10 @@ public interface ErrorCode {
   String name();
 
   /**
-   * Whether it is about volumes or their backups. Such an error degrades the status, but it does
-   * not affect the nodes, so it stops neither an apply nor autopilot.
+   * Whether it is about volumes, their backups or NetworkPolicies. Such an error degrades the
+   * status, but it does not affect the nodes, so it stops neither an apply nor autopilot.
    */
-  default boolean concernsVolumes() {
+  default boolean concernsOnlyWorkloads() {
     return name().startsWith("VOLUME_");
   }
 

@@ -94,6 +94,11 @@ public record NetworkSpec(
     return policies && plugin == Plugin.FLANNEL;
   }
 
+  /** The bytes that flannel's VXLAN adds to a packet, in the IP family that needs the most. */
+  public int vxlanOverhead() {
+    return pods.of(true).isPresent() ? 70 : 50;
+  }
+
   /** Whether the pod network is flannel with a VXLAN tunnel. */
   public boolean usesFlannelVxlan() {
     return plugin == Plugin.FLANNEL && backend == Backend.VXLAN;

@@ -118,7 +118,7 @@ public final class PlanDrill {
         throw host.inDrill();
       }
     }
-    if (!look.status().isHealthyExceptForVolumes()) {
+    if (!look.status().isHealthyExceptForWorkloads()) {
       throw new Failure.Refused(
           DrillError.DRILL_CLUSTER_UNHEALTHY,
           "a drill needs a healthy cluster, but this one has problems:\n"

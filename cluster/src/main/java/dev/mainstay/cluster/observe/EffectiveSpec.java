@@ -30,8 +30,9 @@ public final class EffectiveSpec {
       "/var/lib/kubelet/pki/kubelet-server-current.pem";
 
   /**
-   * Marks the configuration that autopilot works with. It gets no default that an existing cluster
-   * does not have yet, because only a person's apply may introduce one.
+   * Marks the configuration that autopilot or the replacement of a server works with. It gets no
+   * default that an existing cluster does not have yet, because only a reviewed plan may introduce
+   * one.
    */
   public static final Setting<Boolean> AS_APPLIED = Setting.of("as applied", false);
 
@@ -146,7 +147,10 @@ public final class EffectiveSpec {
       return spec;
     }
     boolean canStart =
-        !spec.get(AS_APPLIED) && facts.api().isPresent() && masters.size() == spec.masters().size();
+        !spec.get(AS_APPLIED)
+            && facts.api().isPresent()
+            && spec.masters().stream()
+                .allMatch(master -> facts.isProvisioned(master) && facts.isReady(master));
     return ClusterIds.hasEncryptionDefaults(clusterId)
             || canStart
             || masters.stream().anyMatch(EncryptionState::mayEncrypt)

@@ -1,9 +1,11 @@
 package dev.mainstay.cluster.observe;
 
 import dev.mainstay.cluster.hosts.ClusterIds;
+import dev.mainstay.cluster.hosts.HostFacts;
 import dev.mainstay.cluster.hosts.TunnelState;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.file.PodEncryptionKey;
+import java.util.List;
 
 /** Decides whether a cluster encrypts the traffic of its pods. */
 public final class PodEncryption {
@@ -24,12 +26,18 @@ public final class PodEncryption {
 
   /**
    * Whether a node must use the hosts' tunnel from its start. Otherwise, a running cluster has yet
-   * to prove that the tunnel works.
+   * to prove that the tunnel works. A minority of nodes that has missed a change decides nothing.
    */
   public static boolean isRequired(ClusterSpec spec, ClusterFacts facts) {
+    List<TunnelState> tunnels =
+        facts.hosts().values().stream()
+            .filter(HostFacts::isNode)
+            .map(host -> host.runtime().tunnel())
+            .toList();
     return PodEncryptionKey.usesHostTunnel(spec)
-        && (!facts.clusterExists()
-            || facts.anyHost(host ->
-                host.isNode() && host.runtime().tunnel().mode() == TunnelState.Mode.REQUIRE));
+        && (tunnels.isEmpty()
+            || (tunnels.stream().anyMatch(tunnel -> tunnel.mode() == TunnelState.Mode.REQUIRE)
+                && 2 * tunnels.stream().filter(TunnelState::carriesTraffic).count()
+                    >= tunnels.size()));
   }
 }

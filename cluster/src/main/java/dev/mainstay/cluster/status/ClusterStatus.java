@@ -99,15 +99,15 @@ public record ClusterStatus(
   }
 
   /**
-   * Whether it is healthy, or is degraded only by errors that {@linkplain ErrorCode#concernsVolumes
-   * concern volumes}.
+   * Whether it is healthy, or is degraded only by errors that {@linkplain
+   * ErrorCode#concernsOnlyWorkloads concern only workloads}.
    */
-  public boolean isHealthyExceptForVolumes() {
+  public boolean isHealthyExceptForWorkloads() {
     List<Problem> errors = problems.stream().filter(Problem::isError).toList();
     return state == State.HEALTHY
         || (state == State.DEGRADED
             && !errors.isEmpty()
-            && errors.stream().allMatch(error -> error.code().concernsVolumes())
+            && errors.stream().allMatch(error -> error.code().concernsOnlyWorkloads())
             && problems.stream()
                 .noneMatch(problem -> problem.code() == StatusError.PROXY_HEALTH_CHECK_BLOCKED));
   }

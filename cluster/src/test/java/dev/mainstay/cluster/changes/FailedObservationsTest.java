@@ -71,6 +71,7 @@ final class FailedObservationsTest {
       kubernetes: 1.36.3
       masters: {m1: 10.77.0.11, m2: 10.77.0.12, m3: 10.77.0.13}
       containerd: {runtimes: {crun: {type: io.containerd.crun.v1}}}
+      network: {encrypt: false}
       workers: {w1: 10.77.0.21, w2: 10.77.0.22}
       """;
 

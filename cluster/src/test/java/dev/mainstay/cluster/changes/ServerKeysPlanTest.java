@@ -40,7 +40,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Several people apply a cluster that Alice has created with release 0.2.0. */
 final class ServerKeysPlanTest {
   private static final String NODES =
-      "masters: 1\nworkers: {w: {count: 1}}\nsecrets: {encrypt: false}\n";
+      "masters: 1\n"
+          + "workers: {w: {count: 1}}\n"
+          + "secrets: {encrypt: false}\n"
+          + "network: {encrypt: false}\n";
 
   private final Bundle bundle;
   private final FakeHosts hosts = new FakeHosts();
@@ -203,7 +206,10 @@ final class ServerKeysPlanTest {
   @Test
   void aListedMasterVouchesForTheCreatorOfAWorkerAndIsNotChanged() throws InterruptedException {
     String nodes =
-        "masters: {m1: 10.77.0.5}\nworkers: {w: {count: 1}}\nsecrets: {encrypt: false}\n";
+        "masters: {m1: 10.77.0.5}\n"
+            + "workers: {w: {count: 1}}\n"
+            + "secrets: {encrypt: false}\n"
+            + "network: {encrypt: false}\n";
     stored = Groups.spec("", nodes);
     addByHand("m1", key("ci"));
     apply("ci", Groups.spec(", sshKeys: [%s]".formatted(key("bob")), nodes));

@@ -122,10 +122,10 @@ final class PendingRepairsTest {
         Problem.error(VolumeError.VOLUME_BACKUP_OLD, "shop/data", "it has no backup", "");
 
     assertThat(statusWith(volume).state()).isEqualTo(ClusterStatus.State.DEGRADED);
-    assertThat(statusWith(volume).isHealthyExceptForVolumes()).isTrue();
+    assertThat(statusWith(volume).isHealthyExceptForWorkloads()).isTrue();
     assertThat(
             statusWith(volume, Problem.error(StatusError.UNIT_NOT_RUNNING, "w1", "", ""))
-                .isHealthyExceptForVolumes())
+                .isHealthyExceptForWorkloads())
         .isFalse();
   }
 

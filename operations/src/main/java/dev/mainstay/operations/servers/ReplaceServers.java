@@ -4,6 +4,7 @@ import dev.mainstay.cluster.autopilot.AutopilotReason;
 import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.servers.Departure;
@@ -120,6 +121,7 @@ record ReplaceServers(FindServerChanges finder, ServerSteps steps) {
         .with(
             inventory
                 .keeping(finder.request().file(), members.distinct().toList())
+                .with(EffectiveSpec.AS_APPLIED, true)
                 .with(ServerRemovalFeature.PERMIT, Optional.of(permit)));
   }
 

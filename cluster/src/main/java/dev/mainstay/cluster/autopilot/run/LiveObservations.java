@@ -85,10 +85,10 @@ public final class LiveObservations implements Observations {
       return incomplete;
     }
     ClusterStatus status = new ShowStatus(present, clock).show(applied(), Duration.ofSeconds(30));
-    return status.isHealthyExceptForVolumes()
+    return status.isHealthyExceptForWorkloads()
         ? Optional.empty()
         : status.problems().stream()
-            .filter(problem -> problem.isError() && !problem.code().concernsVolumes())
+            .filter(problem -> problem.isError() && !problem.code().concernsOnlyWorkloads())
             .map(ClusterHealth::line)
             .findFirst()
             .or(() -> Optional.of("its status is " + status.state().word()));

@@ -21,9 +21,8 @@ final class MtuFiles {
     if (network.mtu().isEmpty()) {
       return List.of(HostFile.absent(SERVICE), HostFile.absent(SCRIPT));
     }
-    // VXLAN over IPv4, or over IPv6
-    int tunnel = network.pods().of(true).isPresent() ? 70 : 50;
-    int overhead = network.backend() == NetworkSpec.Backend.HOST_GW ? 0 : tunnel;
+
+    int overhead = network.backend() == NetworkSpec.Backend.HOST_GW ? 0 : network.vxlanOverhead();
     return List.of(
         new HostFile(SCRIPT, "755", Scripts.onHost("hosts/files/mtu")),
         new HostFile(

@@ -169,7 +169,9 @@ public record CheckPorts(Hosts hosts) {
       Set<String> open = listener == null ? Set.of() : listener.ports();
       for (Port port : other.equals(node) ? List.<Port>of() : needed(spec, node, other)) {
         boolean listens = open.contains(port.toString());
-        if (port.equals(PODS) && isTunneled(facts, node)) {
+        if (port.equals(PODS)
+            && (isTunneled(facts, node)
+                || (PodEncryptionKey.usesHostTunnel(spec) && facts.clusterExists()))) {
           continue;
         }
         // Neither VXLAN nor WireGuard responds to a probe.

@@ -7,5 +7,11 @@ public enum PolicyError implements ErrorCode {
   POLICIES_NOT_ENFORCED,
   POLICY_CONTROLLER_CONFLICT,
   POLICY_CONTROLLER_NOT_READY,
-  POLICY_RULES_LEFT
+  POLICY_RULES_LEFT;
+
+  /** A decision about policies must not hold up security updates. */
+  @Override
+  public boolean concernsOnlyWorkloads() {
+    return this == POLICIES_NOT_ENFORCED;
+  }
 }

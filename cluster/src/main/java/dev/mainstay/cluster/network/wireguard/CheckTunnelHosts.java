@@ -88,15 +88,20 @@ record CheckTunnelHosts(Queries queries, ClusterSpec spec, ClusterFacts facts) {
           "the interface %s also uses UDP port 8472, and the encryption would cut it off"
               .formatted(found.get("other-vxlan").getFirst()));
     }
+    if (found.containsKey("ipv6-rpfilter")) {
+      return Optional.of(
+          "firewalld drops IPv6 packets from the tunnel unless /etc/firewalld/firewalld.conf has"
+              + " IPv6_rpfilter=loose or IPv6_rpfilter=no");
+    }
     if (spec.network().plugin() == NetworkSpec.Plugin.NONE
-        && (facts.isNode(node) || !facts.clusterExists())
+        && facts.isNode(node)
         && (!found.containsKey("flannel") || found.containsKey("direct-route"))) {
       return Optional.of(
           "with `plugin: none`, only a running flannel that sends everything through VXLAN on UDP"
               + " port 8472 can be encrypted");
     }
     int needed =
-        SMALLEST_IPV6_MTU + TunnelFiles.vxlanOverhead(spec) + TunnelFiles.wireGuardOverhead(spec);
+        SMALLEST_IPV6_MTU + spec.network().vxlanOverhead() + TunnelFiles.wireGuardOverhead(spec);
     return spec.network().pods().of(true).isPresent()
             && spec.network().mtu().orElse(needed) < needed
         ? Optional.of("encrypted IPv6 pods need a `network.mtu` of at least " + needed)

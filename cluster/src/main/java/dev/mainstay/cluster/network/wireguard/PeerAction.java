@@ -7,6 +7,7 @@ import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
+import java.util.Optional;
 
 /** The steps that maintain the list of peers. */
 sealed interface PeerAction extends RunnableAction {
@@ -14,14 +15,14 @@ sealed interface PeerAction extends RunnableAction {
   /**
    * Makes a node that is new, has moved or needs a repair known to all others.
    *
-   * @param catchesUp whether it must start to encrypt, because the other nodes already require that
+   * @param mode the mode of the other nodes, if its own cuts it off from them
    */
-  record Announce(NodeSpec node, boolean catchesUp) implements PeerAction {
+  record Announce(NodeSpec node, Optional<TunnelState.Mode> mode) implements PeerAction {
     @Override
     public boolean run(StepContext context, Progress progress) throws InterruptedException {
       PeerPublisher.of(context).announce(node);
-      if (catchesUp) {
-        new ChangeModes(context.remote()).raise(List.of(node), TunnelState.Mode.REQUIRE);
+      if (mode.isPresent()) {
+        new ChangeModes(context.remote()).raise(List.of(node), mode.get());
       }
       return true;
     }

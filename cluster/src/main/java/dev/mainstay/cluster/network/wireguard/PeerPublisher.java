@@ -89,7 +89,7 @@ final class PeerPublisher {
   void finish() throws InterruptedException {
     lock.lockInterruptibly();
     try {
-      receivers.removeAll(tunnels.leaving().keySet());
+      receivers.retainAll(Set.copyOf(context.spec().nodes()));
       failures.clear();
       PeerList last = publish(all -> all.limitedTo(context.spec()));
       // A host that has failed learns the list from there.

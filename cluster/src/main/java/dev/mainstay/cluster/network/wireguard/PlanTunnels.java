@@ -3,6 +3,7 @@ package dev.mainstay.cluster.network.wireguard;
 import dev.mainstay.cluster.hosts.TunnelState;
 import dev.mainstay.cluster.nodes.lifecycle.NodeLifecycle;
 import dev.mainstay.cluster.nodes.lifecycle.PlanHosts;
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.PodEncryption;
 import dev.mainstay.cluster.pipeline.Milestone;
 import dev.mainstay.cluster.pipeline.Planning;
@@ -12,6 +13,7 @@ import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -39,10 +41,17 @@ record PlanTunnels(Planning plan) {
           return installed.contains(node.name())
               || (tunnel.isInstalled()
                   && (!tunnels.isListed(node)
-                      || (isRequired
-                          && (tunnel.isDown() || tunnel.mode() != TunnelState.Mode.REQUIRE))));
+                      || (isRequired && tunnel.isDown())
+                      || correction(tunnel, isRequired).isPresent()));
         })
         .toList();
+  }
+
+  /** The mode that a tunnel needs, if it has missed a change of the cluster. */
+  private static Optional<TunnelState.Mode> correction(TunnelState tunnel, boolean isRequired) {
+    return Optional.of(isRequired ? TunnelState.Mode.REQUIRE : TunnelState.Mode.STANDBY)
+        .filter(
+            _ -> tunnel.isInstalled() && (tunnel.mode() == TunnelState.Mode.REQUIRE) != isRequired);
   }
 
   /** These steps need no API, so all nodes can move at the same time. */
@@ -58,9 +67,7 @@ record PlanTunnels(Planning plan) {
               "start the WireGuard tunnel, and give its public key and address to the other nodes",
               Disruption.NONE,
               NodeLifecycle.of(plan).configured(node),
-              new PeerAction.Announce(
-                  node,
-                  isRequired && tunnel.isInstalled() && tunnel.mode() != TunnelState.Mode.REQUIRE));
+              new PeerAction.Announce(node, correction(tunnel, isRequired)));
     }
   }
 
@@ -105,6 +112,7 @@ record PlanTunnels(Planning plan) {
   /** It comes last, so that a blocked port prevents no other change. */
   void encrypt() {
     if (!PodEncryption.isRequired(plan.spec(), plan.facts())
+        && !plan.spec().get(EffectiveSpec.AS_APPLIED)
         && plan.facts().unreachable().isEmpty()
         && Set.copyOf(Stream.concat(tunnels().installed().stream(), changing().stream()).toList())
             .containsAll(plan.spec().nodes())) {

@@ -56,6 +56,8 @@ public record StartEncrypting() implements RunnableAction {
                 .check(nodes));
     obstacles.removeIf(problem -> problem.code() == WireGuardError.WIREGUARD_IN_USERSPACE);
     if (obstacles.isEmpty()) {
+      // The first nodes of this round cannot have heard the last ones yet.
+      probe(context);
       context
           .remote()
           .waitUpTo(TIMEOUT)

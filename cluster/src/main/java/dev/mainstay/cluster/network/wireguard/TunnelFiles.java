@@ -41,7 +41,7 @@ final class TunnelFiles {
                         .map(Cidr::toString)
                         .collect(Collectors.joining(" ")),
                     network.mtu().isPresent() ? network.mtu().getAsInt() : "",
-                    vxlanOverhead(spec),
+                    network.vxlanOverhead(),
                     wireGuardOverhead(spec))));
     files.add(
         new HostFile(
@@ -60,10 +60,6 @@ final class TunnelFiles {
     return isRequired
         ? HostFile.absent(MODE)
         : new HostFile(MODE, "644", TunnelState.Mode.STANDBY.word() + "\n");
-  }
-
-  static int vxlanOverhead(ClusterSpec spec) {
-    return spec.network().pods().of(true).isPresent() ? 70 : 50;
   }
 
   /** The tunnel uses the IP family of the nodes' addresses. */

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.PodEncryption;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.file.PodEncryptionKey;
@@ -59,6 +60,24 @@ record TunnelHealth(ClusterSpec spec, ClusterFacts facts) {
                   "Run %s while all nodes are reachable. To keep sending clear text, set"
                       + " `network.encrypt` to false.",
                   mainstay("apply"))));
+    }
+    List<String> bypassing =
+        nodes.stream()
+            .filter(node ->
+                spec.network().plugin() == NetworkSpec.Plugin.NONE
+                    && tunnels.of(node).carriesTraffic()
+                    && tunnels.of(node).flannelAddresses().isEmpty())
+            .map(node -> node.name().value())
+            .toList();
+    if (!bypassing.isEmpty()) {
+      problems.add(
+          Problem.error(
+              WireGuardError.POD_TRAFFIC_UNENCRYPTED,
+              "network.encrypt",
+              "flannel's VXLAN does not run on %s, and no other pod network is encrypted"
+                  .formatted(names(bypassing)),
+              "Start flannel there. With another network plugin, set `network.encrypt` to false and"
+                  + " use the plugin's own encryption."));
     }
     if (!tunnels.installed().isEmpty()
         && (tunnels.hasOutdatedLists()

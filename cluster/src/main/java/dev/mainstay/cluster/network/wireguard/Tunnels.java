@@ -26,23 +26,32 @@ record Tunnels(ClusterSpec spec, ClusterFacts facts) {
     return spec.nodes().stream().filter(node -> of(node).isInstalled()).toList();
   }
 
-  /**
-   * The nodes that have a tunnel and are no longer in the cluster file. Their pods may still run.
-   */
+  /** The machines with a tunnel that leave the cluster or their role. Their pods may still run. */
   Map<NodeSpec, TunnelState> leaving() {
     Map<NodeSpec, TunnelState> tunnels = new LinkedHashMap<>();
     for (NodeRemoval removal : facts.removals()) {
       removal
           .host()
           .map(host -> host.runtime().tunnel())
-          .filter(tunnel -> tunnel.isInstalled() && removal.cause() == NodeRemoval.Cause.REMOVED)
+          .filter(TunnelState::isInstalled)
           .ifPresent(tunnel -> tunnels.put(removal.node(), tunnel));
     }
     return tunnels;
   }
 
+  /** Empty for a replacement, because the old machine keeps the name until it is drained. */
   Optional<Peer> peer(NodeSpec node) {
-    return facts.host(node.name()).flatMap(host -> Peer.of(node, host));
+    return facts
+        .host(node.name())
+        .filter(_ -> !isReplacement(node))
+        .flatMap(host -> Peer.of(node, host));
+  }
+
+  private boolean isReplacement(NodeSpec node) {
+    return facts.removals().stream()
+        .anyMatch(removal ->
+            removal.cause() == NodeRemoval.Cause.REPLACED
+                && removal.node().name().equals(node.name()));
   }
 
   List<Peer> peers() {
@@ -51,9 +60,10 @@ record Tunnels(ClusterSpec spec, ClusterFacts facts) {
 
   /** Whether the node has a key, and its own list has that key with its current addresses. */
   boolean isListed(NodeSpec node) {
-    return Peer.parse(of(node).entry())
-        .filter(entry -> peer(node).map(entry::covers).orElse(true))
-        .isPresent();
+    return !isReplacement(node)
+        && Peer.parse(of(node).entry())
+            .filter(entry -> peer(node).map(entry::covers).orElse(true))
+            .isPresent();
   }
 
   /** Whether the ConfigMap or a host is known to have another list than the cluster needs. */

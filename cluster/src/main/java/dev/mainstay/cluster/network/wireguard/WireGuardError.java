@@ -9,5 +9,9 @@ public enum WireGuardError implements ErrorCode {
   WIREGUARD_DOWN,
   WIREGUARD_IN_USERSPACE,
   WIREGUARD_PEERS_OUTDATED,
+  /**
+   * A host cannot run WireGuard, or the tunnel would cut off other traffic. The message names the
+   * cause. Remove it, or set {@code network.encrypt} to false.
+   */
   WIREGUARD_UNSUPPORTED
 }

@@ -3,10 +3,10 @@ package dev.mainstay.cluster.network.wireguard;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.addons.Pack;
-import dev.mainstay.cluster.autopilot.AutopilotFeature;
 import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.nodes.lifecycle.PlanHosts;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.PodEncryption;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
@@ -101,10 +101,10 @@ public final class WireGuardFeature implements Feature {
     boolean hasTools =
         observation.input().bundle().addonArtifacts().stream()
             .anyMatch(artifact -> artifact.destination().equals(Pack.WIREGUARD_ON_HOSTS));
-    if (!isRequired
-        && !(PodEncryptionKey.usesHostTunnel(spec)
-            && hasTools
-            && spec.get(AutopilotFeature.OWN_CHANGES).isEmpty())) {
+    boolean hasBegun =
+        isRequired || facts.anyHost(host -> host.runtime().tunnel().carriesTraffic());
+    if (!PodEncryptionKey.usesHostTunnel(spec)
+        || !(hasBegun || (hasTools && !spec.get(EffectiveSpec.AS_APPLIED)))) {
       return;
     }
     Set<NodeName> nodes =
@@ -141,7 +141,7 @@ public final class WireGuardFeature implements Feature {
                 plan ->
                     StopEncrypting.step(plan.spec(), plan.facts())
                         .ifPresent(step -> plan.draft().add(StopEncrypting.ID, step)))
-            .when(plan -> !isOn(plan))
+            .when(WireGuardFeature::isOff)
             .reportedAs(StatusError.CONFIGURATION_DRIFT)
             .phase(
                 StopEncrypting.ID,
@@ -166,8 +166,15 @@ public final class WireGuardFeature implements Feature {
     return PodEncryptionKey.usesHostTunnel(plan.spec());
   }
 
+  /**
+   * After a restore of etcd, autopilot may work with a configuration that predates the encryption.
+   */
+  private static boolean isOff(Planning plan) {
+    return !isOn(plan) && !plan.spec().get(EffectiveSpec.AS_APPLIED);
+  }
+
   private static void deletePeers(Planning plan) {
-    if (!isOn(plan)
+    if (isOff(plan)
         && PeerObjects.stored(plan.facts())
             .filter(list -> !list.equals(PeerList.EMPTY))
             .isPresent()) {

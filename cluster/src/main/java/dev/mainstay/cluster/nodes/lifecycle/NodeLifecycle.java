@@ -120,9 +120,14 @@ public final class NodeLifecycle {
     return steps;
   }
 
-  /** The steps after which the host of {@code node} has its binaries and files, in a new set. */
+  /**
+   * The steps after which the host of {@code node} has its binaries and files, and an earlier
+   * machine with its name has left, in a new set.
+   */
   public Set<String> configured(NodeSpec node) {
-    return stepsOf(node, PlanHosts.DELIVER, PlanHosts.CONFIGURE);
+    Set<String> steps = stepsOf(node, PlanHosts.DELIVER, PlanHosts.CONFIGURE);
+    steps.addAll(removals.lastOf(node.name()));
+    return steps;
   }
 
   private Set<String> readyToJoin(NodeSpec node) {

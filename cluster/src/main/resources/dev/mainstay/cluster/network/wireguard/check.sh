@@ -2,7 +2,8 @@
 # Needs: network/wireguard/state
 set +e
 exec 2> /dev/null
-if [ ! -d /sys/module/wireguard ] && ! modprobe -nq wireguard; then
+# Hardening guides block a module with "install MODULE /bin/false".
+if [ ! -d /sys/module/wireguard ] && { ! actions=$(modprobe -nv wireguard) || [[ $actions = install* ]]; }; then
   echo "no-module -"
   [ -c /dev/net/tun ] || echo "no-tun -"
 fi
@@ -10,6 +11,7 @@ fi
 ip -o -d link show type vxlan | awk '/ dstport 8472 / {sub(/[:@].*/, "", $2); print ($2 ~ /^flannel(\.1|-v6\.1)$/ ? "flannel " : "other-vxlan ") $2}'
 for network; do
   case $network in *:*) family=-6 ;; *) family=-4 ;; esac
+  [ $family = -4 ] || ! nft list chain inet firewalld filter_PREROUTING | grep -q 'iif oif missing' || echo "ipv6-rpfilter -"
   ip $family route show root "$network" | awk '$2 == "via" && $5 !~ /^flannel/ {print "direct-route " $1; exit}'
 done
 true

@@ -20,4 +20,4 @@ delete_traffic_rules() {
 # Sets $family for the network $1.
 find_family() { if [[ $1 = *:* ]]; then family=-6; else family=-4; fi; }
 # Before Linux 6.8, VXLAN keeps its IPv6 route when a rule changes. Deleting an address makes the kernel look it up again.
-forget_ipv6_routes() { ip -6 address add fe80::7447/128 dev lo && ip -6 address del fe80::7447/128 dev lo; }
+forget_ipv6_routes() { ip -6 address replace fe80::7447/128 dev lo && ip -6 address del fe80::7447/128 dev lo; }

@@ -9,7 +9,8 @@ read_wireguard_mode() {
 # Prints what the service has configured in the kernel, without the private key, and without anything that changes by itself.
 list_wireguard() {
   local family
-  timeout 10 nft -t list table inet mainstay-wireguard
+  # Newer versions count the elements of a set in a comment.
+  timeout 10 nft -t list table inet mainstay-wireguard | sed 's/[[:space:]]*# count.*//'
   for family in -4 -6; do
     printf '%s\n' "rule show priority "{47,48,32740,32741} "route show table $wireguard_table" | ip $family -force -batch -
   done

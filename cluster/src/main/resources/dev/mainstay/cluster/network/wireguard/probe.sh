@@ -1,5 +1,5 @@
 # Sends a datagram through the tunnel to flannel's port on every peer. Then prints "heard ADDRESS" for each sender whose datagram has
-# arrived here within the last minute, and the state of the tunnel. It needs the mode standby. $@: this host's addresses.
+# arrived here within ten minutes, and the state of the tunnel. It needs the mode standby. $@: this host's addresses.
 # Needs: network/wireguard/state
 set +e
 awk -v own="$*" '

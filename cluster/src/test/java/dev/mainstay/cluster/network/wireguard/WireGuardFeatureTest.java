@@ -9,7 +9,6 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.addons.Pack;
 import dev.mainstay.cluster.addons.builtin.Cilium;
-import dev.mainstay.cluster.autopilot.AutopilotFeature;
 import dev.mainstay.cluster.changes.Planner;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
@@ -254,7 +253,7 @@ final class WireGuardFeatureTest {
   @Test
   void itDoesNotStartWhileANodeIsUnreachableOrByAutopilot() {
     provision(Mode.ABSENT);
-    assertThat(ids(plan(ON.with(AutopilotFeature.OWN_CHANGES, Optional.of(List.of())))))
+    assertThat(ids(plan(ON.with(EffectiveSpec.AS_APPLIED, true))))
         .noneMatch(id -> id.matches(".*(wireguard|network/).*"));
     powerOff("w2");
     assertThat(ids(plan(ON))).contains("hosts/wireguard/w1").doesNotContain(StartEncrypting.ID);
@@ -275,7 +274,37 @@ final class WireGuardFeatureTest {
     assertThat(ids(plan(ON))).containsExactly(StartEncrypting.ID);
     provision("m1", Mode.REQUIRE, "");
     assertThat(Plans.step(plan(ON), "hosts/wireguard/w1").action())
-        .isEqualTo(new PeerAction.Announce(host("w1").node, true));
+        .isEqualTo(new PeerAction.Announce(host("w1").node, Optional.of(Mode.REQUIRE)));
+  }
+
+  @Test
+  void oneNodeThatHasMissedAChangeDoesNotSwitchTheOthers() {
+    provision(Mode.ABSENT);
+    provision("w1", Mode.REQUIRE, "");
+    Plan<Action> plan = plan(ON);
+    assertThat(modeFile(plan, "m1").content()).isEqualTo("standby\n");
+    assertThat(Plans.step(plan, "hosts/wireguard/w1").action())
+        .isEqualTo(new PeerAction.Announce(host("w1").node, Optional.of(Mode.STANDBY)));
+    assertThat(ids(plan)).contains(StartEncrypting.ID);
+    assertThat(ids(plan(OFF.with(EffectiveSpec.AS_APPLIED, true))))
+        .noneMatch(id -> id.matches(".*(wireguard|network/).*"));
+  }
+
+  @Test
+  void aReplacedMachineKeepsItsKeyUntilItIsDrained() {
+    provision(Mode.REQUIRE);
+    FakeHost old = host("w2");
+    hosts.put("w2", FakeHost.of(FILE, "w2"));
+    NodeRemoval removal =
+        new NodeRemoval(
+            Fixture.node("w2", Role.WORKER, "10.77.0.99"),
+            NodeRemoval.Cause.REPLACED,
+            Optional.of(old.facts()),
+            Optional.empty(),
+            true,
+            Set.of());
+    Plan<Action> plan = plan(ON, facts(ON).leaving(Map.of(), List.of(removal)));
+    assertThat(waits(plan, "hosts/wireguard/w2", "nodes/drain/w2")).isTrue();
   }
 
   @Test
@@ -373,17 +402,18 @@ final class WireGuardFeatureTest {
       delimiter = '|',
       textBlock =
           """
-          {}                                  | flannel flannel.1                | ''
-          {}                                  | no-module -                      | wireguard-go encrypts
-          {}                                  | no-module -;no-tun -             | /dev/net/tun
-          {}                                  | port-in-use -                    | UDP port 7447
-          {}                                  | other-vxlan own                  | the interface own
+              {}                                  | flannel flannel.1                | ''
+              {}                                  | no-module -                      | wireguard-go encrypts
+              {}                                  | no-module -;no-tun -             | /dev/net/tun
+              {}                                  | port-in-use -                    | UDP port 7447
+              {}                                  | other-vxlan own                  | the interface own
+              {}                                  | ipv6-rpfilter -                  | IPv6_rpfilter=loose
           {plugin: cilium}                    | no-module -                      | Cilium needs
-          {plugin: cilium}                    | other-vxlan cilium_vxlan         | ''
-          {plugin: none}                      | flannel flannel.1                | ''
-          {plugin: none}                      | flannel flannel.1;direct-route x | only a running flannel
-          {plugin: none}                      | ''                               | only a running flannel
-          {pods: "10.244.0.0/16,fd00:1::/56", mtu: 1400} | ''                    | at least 1410
+              {plugin: cilium}                    | other-vxlan cilium_vxlan         | ''
+              {plugin: none}                      | flannel flannel.1                | ''
+              {plugin: none}                      | flannel flannel.1;direct-route x | only a running flannel
+              {plugin: none}                      | ''                               | only a running flannel
+              {pods: "10.244.0.0/16,fd00:1::/56", mtu: 1400} | ''                    | at least 1410
           """)
   void thePreflightNamesWhatStandsInTheWay(String network, String output, String expected) {
     ClusterSpec spec =
@@ -391,7 +421,14 @@ final class WireGuardFeatureTest {
             .with(PodEncryptionKey.ENCRYPT, Optional.of(true));
     List<Problem> problems =
         new CheckTunnelHosts(
-                new Queries(new FakeHosts()), spec, Fixture.facts(List.of(), Optional.empty()))
+                new Queries(new FakeHosts()),
+                spec,
+                Fixture.facts(
+                    List.of(
+                        FakeHost.of(spec, "m1")
+                            .at(Stage.PROVISIONED, spec, Fixture.bundle(folder))
+                            .facts()),
+                    Optional.empty()))
             .problems(Map.of(spec.nodes().getFirst(), Optional.of(output.replace(';', '\n'))));
     assertThat(problems)
         .hasSize(expected.isEmpty() ? 0 : 1)

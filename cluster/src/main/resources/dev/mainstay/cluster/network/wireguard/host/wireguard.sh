@@ -26,8 +26,8 @@ filter_packets() {
   local sets='' input='' output=''
   case $mode in
     standby)
-      sets='set heard-ip { typeof ip saddr; flags dynamic, timeout; timeout 1m; size 65535; }
-        set heard-ip6 { typeof ip6 saddr; flags dynamic, timeout; timeout 1m; size 65535; }'
+      sets='set heard-ip { typeof ip saddr; flags dynamic, timeout; timeout 10m; size 65535; }
+        set heard-ip6 { typeof ip6 saddr; flags dynamic, timeout; timeout 10m; size 65535; }'
       input="udp dport 8472 iifname \"$wireguard\" update @heard-ip { ip saddr }
         udp dport 8472 iifname \"$wireguard\" update @heard-ip6 { ip6 saddr }"
       ;;
