@@ -115,8 +115,7 @@ final class CheckScriptTest {
     assertThat(bash(withoutRclone + "CI= require_everything_in_ci")).isEqualTo(new Result(0, ""));
     Result refused = bash(withoutRclone + "list_left_out; CI=true require_everything_in_ci");
     assertThat(refused.exit()).isOne();
-    assertThat(refused.output())
-        .contains("because it is missing", "BucketIT ReadBackIT UploadScriptIT");
+    assertThat(refused.output()).contains("because it is missing", "ReadBackIT UploadScriptIT");
   }
 
   @Test

@@ -31,6 +31,7 @@ final class ReleaseChoiceTest {
                 + "masters: {m1: 192.0.2.11}\n"
                 + "workers: {w1: 192.0.2.21}\n"
                 + "failover: {fast: false}\n"
+                + "network: {encrypt: false, policies: false}\n"
                 + more)
         .toString();
   }

@@ -23,7 +23,7 @@ record RouteClaim(
 
   /** The wildcard of an Ingress matches one label, and that of the Gateway API matches several. */
   boolean matches(String domain) {
-    return route.startsWith(INGRESS) && host.startsWith("*.")
+    return (route.startsWith(INGRESS) && host.startsWith("*."))
         ? host.substring(1).equals(domain.replaceFirst("^[^.]*", ""))
         : covers(host, domain);
   }

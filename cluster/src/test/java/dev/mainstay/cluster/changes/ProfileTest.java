@@ -25,6 +25,7 @@ import dev.mainstay.model.Profile;
 import dev.mainstay.model.SecuritySpec;
 import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.model.components.ProfileSettings;
+import dev.mainstay.model.file.PodEncryptionKey;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +112,8 @@ final class ProfileTest extends PlannerCase {
 
     ClusterFacts existing =
         Fixture.facts(List.of(host("m1", Stage.STARTED).facts()), Optional.empty());
-    assertThat(EffectiveSpec.of(SPEC, existing, ClusterIds.generate())).isEqualTo(SPEC);
+    assertThat(EffectiveSpec.of(SPEC, existing, ClusterIds.generate()))
+        .isEqualTo(PodEncryptionKey.asNewCluster(SPEC));
     assertThat(ClusterIds.defaultProfile(UUID.randomUUID().toString())).isEmpty();
   }
 

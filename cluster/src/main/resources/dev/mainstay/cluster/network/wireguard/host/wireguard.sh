@@ -95,7 +95,7 @@ load() (
   status=0
   route_packets || status=1
   filter_packets || status=1
-  [ -n "$networks" ] && create_key && connect_peers && [ $status = 0 ] || exit 1
+  create_key && [ -n "$networks" ] && connect_peers && [ $status = 0 ] || exit 1
   list_wireguard > $wireguard_state.listed
   echo "$wanted" > $wireguard_state.loaded
 ) 5>> $wireguard_state.lock
