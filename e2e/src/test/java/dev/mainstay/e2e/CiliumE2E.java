@@ -86,7 +86,8 @@ final class CiliumE2E {
   void carriesTrafficBetweenNodesAndEnforcesPolicies(boolean hasKubeProxy) throws IOException {
     CLUSTER.playground.up(
         PreparedHost.SPEC.withMasters(1).withWorkers(1), PlaygroundProgress.SILENT);
-    CLUSTER.set("network", "{plugin: cilium, pods: 10.200.0.0/16}");
+    // This kernel may have no WireGuard.
+    CLUSTER.set("network", "{plugin: cilium, pods: 10.200.0.0/16, encrypt: false}");
     CLUSTER.set("kubeProxy", hasKubeProxy ? "" : "none");
     Files.writeString(CLUSTER.playground.clusterFile().resolveSibling("cilium.yaml"), VALUES);
     CLUSTER.set(

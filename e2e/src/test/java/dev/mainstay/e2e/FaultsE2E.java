@@ -86,28 +86,31 @@ final class FaultsE2E {
     CLUSTER.set("network", "{mtu: 1400}");
     output(0, "check");
     CLUSTER.applyTwice();
-    assertThat(CLUSTER.on("w1", "cat /sys/class/net/flannel.1/mtu")).isEqualTo("1350\n");
+    assertThat(CLUSTER.on("w1", "cat /sys/class/net/flannel.1/mtu")).isEqualTo("1290\n");
   }
 
   @Test
   @Order(2)
   void theMtuOfARunningClusterIsLoweredAndRaised() throws IOException {
-    dropOnWorker("udp dport 8472 meta length > 1300");
-    assertThat(output(11, "status")).contains("network: {mtu: 1300}");
-    assertThat(output(5, "check")).contains("network: {mtu: 1300}");
+    dropOnWorker("udp dport 7447 meta length > 1300");
+    // WireGuard pads its packets to a multiple of 16 bytes.
+    assertThat(output(11, "status")).contains("network: {mtu: 1292}");
+    assertThat(output(5, "check")).contains("network: {mtu: 1292}");
     String podMtus =
         "for pod in /run/netns/cni-*; do nsenter --net=$pod ip -o link show eth0; done | grep -o"
             + " 'mtu [0-9]*' | sort -u";
     CLUSTER.set("network", "{mtu: 1300}");
     CLUSTER.applyTwice();
     CLUSTER.isHealthy(RECOVERY);
-    assertThat(CLUSTER.on("w1", podMtus)).isEqualTo("mtu 1250\n");
+    assertThat(CLUSTER.on("w1", podMtus)).isEqualTo("mtu 1190\n");
     CLUSTER.on("w1", "nft delete table inet fault");
     CLUSTER.set("network", "");
     CLUSTER.applyTwice();
-    assertThat(CLUSTER.on("w1", podMtus + "; nft list tables"))
-        .startsWith("mtu 1450\n")
-        .doesNotContain("mainstay-mtu");
+    await()
+        .untilAsserted(() ->
+            assertThat(CLUSTER.on("w1", podMtus + "; nft list tables"))
+                .startsWith("mtu 1390\n")
+                .doesNotContain("mainstay-mtu"));
   }
 
   @Test

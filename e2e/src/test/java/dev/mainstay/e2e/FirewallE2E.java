@@ -143,7 +143,8 @@ patch service echo -p '{"spec": {"type": "NodePort", "ports": [{"port": 8080, "n
     CLUSTER.set("network", "{firewall: {allow: [%s]}}".formatted(address("x1")));
     CLUSTER.applyTwice();
     neighborSees("m1", ALL_PORTS);
-    assertThat(waysIntoThePodNetwork()).containsOnly(true);
+    // The encryption drops plain VXLAN from every source.
+    assertThat(waysIntoThePodNetwork()).containsExactly(true, true, false);
   }
 
   @Test
