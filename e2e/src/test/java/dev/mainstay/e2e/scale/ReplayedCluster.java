@@ -23,6 +23,7 @@ import dev.mainstay.model.NodeSpec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,8 @@ final class ReplayedCluster {
   private final ClusterSpec large;
   private final Recording recording;
   private final HostsBlock block;
+  private final String peers;
+  private final String peersDigest;
   private final Map<List<Object>, String> answers = new ConcurrentHashMap<>();
   private final Map<String, HostsFile> hostsFiles = new ConcurrentHashMap<>();
 
@@ -63,6 +66,12 @@ final class ReplayedCluster {
     this.large = large;
     this.recording = recording;
     this.block = HostsBlock.of(large);
+    this.peers =
+        large.nodes().stream()
+            .sorted(Comparator.comparing(node -> node.name().value()))
+            .map(node -> peer(node) + "\n")
+            .collect(Collectors.joining("", "generation 1\n", ""));
+    this.peersDigest = HostFile.sha256(peers);
   }
 
   /**
@@ -108,7 +117,8 @@ final class ReplayedCluster {
       return recorded.replaceAll("\nentries \\d+", "\nentries " + (large.nodes().size() - 1));
     }
     return recorded.startsWith("nodes ") || recorded.contains("\nnodes ")
-        ? decoded(decoded(recorded, "nodes", this::nodes), "description", this::description)
+        ? decoded(
+            decoded(withPeers(recorded), "nodes", this::nodes), "description", this::description)
         : value(recorded, SERVING_CERTIFICATE, der -> withAddress(der, node));
   }
 
@@ -126,6 +136,24 @@ final class ReplayedCluster {
 
   private static String machineId(NodeSpec node) {
     return HostFile.sha256(node.name().value()).substring(0, 32);
+  }
+
+  private static String publicKey(NodeSpec node) {
+    return encode(machineId(node));
+  }
+
+  private static String peer(NodeSpec node) {
+    return node.name() + " " + publicKey(node) + " " + node.address();
+  }
+
+  private String withPeers(String recorded) {
+    return value(
+        recorded,
+        "object /api/v1/namespaces/kube-system/configmaps/mainstay-wireguard 200",
+        json ->
+            ((ObjectNode) JSON.readTree(json))
+                .set("data", JSON.createObjectNode().put("peers", peers))
+                .toString());
   }
 
   private String observation(NodeSpec node, String ofModel) {
@@ -158,6 +186,13 @@ final class ReplayedCluster {
         answer = decoded(answer, "node-json", _ -> file.content());
       }
     }
+    answer =
+        value(
+                value(answer, "wireguard-key", _ -> publicKey(node)),
+                "wireguard-entry",
+                _ -> peer(node))
+            .replaceFirst(
+                "(?m)^file \\w+(?= /etc/mainstay/wireguard-peers$)", "file " + peersDigest);
     answer = decoded(answer, "settled", _ -> node.address() + "\n");
     return value(value(answer, "clock", _ -> NOW), "hosts-file", _ -> HOSTS_FILE);
   }
