@@ -186,6 +186,8 @@ final class ReplayedCluster {
         answer = decoded(answer, "node-json", _ -> file.content());
       }
     }
+    // All workers would have the same second address.
+    answer = answer.replaceAll("(?m)^(second-address .*|flannel-address .*:.*)\n", "");
     answer =
         value(
                 value(answer, "wireguard-key", _ -> publicKey(node)),
