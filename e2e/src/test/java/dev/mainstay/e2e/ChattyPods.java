@@ -22,37 +22,6 @@ final class ChattyPods {
       spec: {selector: {app: chat}, ipFamilyPolicy: PreferDualStack, ports: [{port: 8080}]}
       """;
 
-  private static final String DAEMON_SET =
-      """
-      apiVersion: apps/v1
-      kind: DaemonSet
-      metadata: {name: chat}
-      spec:
-        selector: {matchLabels: {app: chat}}
-        template:
-          metadata: {labels: {app: chat}}
-          spec:
-            terminationGracePeriodSeconds: 0
-            tolerations: [{operator: Exists}]
-            containers:
-            - name: chat
-              image: %s
-              command:
-              - /bin/busybox
-              - sh
-              - -c
-              - |
-                b=/bin/busybox
-                $b mkdir -p /tmp/www
-                $b yes %s | $b head -c 6000 > /tmp/www/index.html
-                $b httpd -p 8080 -h /tmp/www
-                while $b sleep 0.3; do
-                  for target in %s; do
-                    $b timeout 4 $b wget -qO- "http://$target:8080" | $b cmp -s - /tmp/www/index.html && echo ok || echo "failed $target"
-                  done
-                done
-      """;
-
   private final UnaryOperator<String> kubectl;
 
   /** Starts them, and waits until they talk. {@code kubectl} runs kubectl in a shell. */
@@ -64,7 +33,36 @@ final class ChattyPods {
             .replaceAll("\\S*:\\S*", "'[$0]'");
     run(
         "apply -f - <<'EOF'\n"
-            + DAEMON_SET.formatted(DefaultBundle.FLANNEL_IMAGE, MARKER, targets)
+            + """
+            apiVersion: apps/v1
+            kind: DaemonSet
+            metadata: {name: chat}
+            spec:
+              selector: {matchLabels: {app: chat}}
+              template:
+                metadata: {labels: {app: chat}}
+                spec:
+                  terminationGracePeriodSeconds: 0
+                  tolerations: [{operator: Exists}]
+                  containers:
+                  - name: chat
+                    image: %s
+                    command:
+                    - /bin/busybox
+                    - sh
+                    - -c
+                    - |
+                      b=/bin/busybox
+                      $b mkdir -p /tmp/www
+                      $b yes %s | $b head -c 6000 > /tmp/www/index.html
+                      $b httpd -p 8080 -h /tmp/www
+                      while $b sleep 0.3; do
+                        for target in %s; do
+                          $b timeout 4 $b wget -qO- "http://$target:8080" | $b cmp -s - /tmp/www/index.html && echo ok || echo "failed $target"
+                        done
+                      done
+            """
+                .formatted(DefaultBundle.FLANNEL_IMAGE, MARKER, targets)
             + "EOF");
     run("rollout status daemonset/chat --timeout 5m");
   }

@@ -92,10 +92,10 @@ final class EncryptionE2E {
             Program.local(
                 "bash",
                 "-c",
-                "grep -rlF \"$1\" \"$2\" || true",
+                "grep -rlF \"$1\" \"$2\" || [ $? = 1 ]",
                 "-",
                 key,
-                CLUSTER.runs().getFirst().getParent().getParent().toString()))
+                CLUSTER.playground.clusterFile().resolveSibling(".mainstay").toString()))
         .isEmpty();
     assertThat(Cluster.problems(CLUSTER.isHealthy())).isEmpty();
     CLUSTER.succeeds("etcd", "backup");

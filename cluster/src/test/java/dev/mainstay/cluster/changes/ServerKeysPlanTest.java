@@ -40,10 +40,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Several people apply a cluster that Alice has created with release 0.2.0. */
 final class ServerKeysPlanTest {
   private static final String NODES =
-      "masters: 1\n"
-          + "workers: {w: {count: 1}}\n"
-          + "secrets: {encrypt: false}\n"
-          + "network: {encrypt: false}\n";
+      """
+      masters: 1
+      workers: {w: {count: 1}}
+      secrets: {encrypt: false}
+      network: {encrypt: false}
+      """;
 
   private final Bundle bundle;
   private final FakeHosts hosts = new FakeHosts();
@@ -206,10 +208,12 @@ final class ServerKeysPlanTest {
   @Test
   void aListedMasterVouchesForTheCreatorOfAWorkerAndIsNotChanged() throws InterruptedException {
     String nodes =
-        "masters: {m1: 10.77.0.5}\n"
-            + "workers: {w: {count: 1}}\n"
-            + "secrets: {encrypt: false}\n"
-            + "network: {encrypt: false}\n";
+        """
+        masters: {m1: 10.77.0.5}
+        workers: {w: {count: 1}}
+        secrets: {encrypt: false}
+        network: {encrypt: false}
+        """;
     stored = Groups.spec("", nodes);
     addByHand("m1", key("ci"));
     apply("ci", Groups.spec(", sshKeys: [%s]".formatted(key("bob")), nodes));

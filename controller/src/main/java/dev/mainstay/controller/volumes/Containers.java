@@ -138,7 +138,9 @@ record Containers(List<Container> all, List<String> script) {
   private static byte[] tail(InputStream stream) {
     byte[] tail = new byte[0];
     try (stream) {
-      for (byte[] part; (part = stream.readNBytes(ERROR_BYTES)).length > 0; ) {
+      for (byte[] part = stream.readNBytes(ERROR_BYTES);
+          part.length > 0;
+          part = stream.readNBytes(ERROR_BYTES)) {
         int kept = Math.min(tail.length, ERROR_BYTES - part.length);
         tail =
             ByteBuffer.allocate(kept + part.length)

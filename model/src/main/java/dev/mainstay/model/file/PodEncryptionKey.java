@@ -58,6 +58,6 @@ public final class PodEncryptionKey {
           "the backend host-gw has no tunnel that could be encrypted",
           "Remove this key, or create the cluster with the backend `vxlan`.");
     }
-    return encrypts.map(Optional::of);
+    return Optional.of(encrypts);
   }
 }

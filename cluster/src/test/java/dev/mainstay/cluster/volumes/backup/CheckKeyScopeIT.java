@@ -33,19 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real S3 server on which each known key opens every bucket, as in a project at Hetzner. */
 @Tag("rclone")
 final class CheckKeyScopeIT {
-  private static final String FILE =
-      """
-      name: demo
-      kubernetes: 1.36.3
-      masters: {m1: 10.77.0.11}
-      addons: {local-storage: {}}
-      etcd:
-        backup:
-          recipient: age1ctsqh3r2x5cetkk4qkgxnnlhukn5hdz7pknau2f4q569qlrh2qgsd6wtyq
-          s3: {url: "%1$s/etcd/prod", accessKey: %2$s, secretKey: %4$s}
-      volumes: {backup: {password: x, s3: {url: "%1$s/volumes", accessKey: %3$s, secretKey: %4$s}}}
-      """;
-
   private final Path directory;
   private final S3Server server;
   private final FakeHost master = FakeHost.of(Fixture.spec(1, 0), "m1");
@@ -64,7 +51,18 @@ final class CheckKeyScopeIT {
 
   private ClusterSpec spec(String keyOfVolumes) {
     return ClusterFile.decode(
-            FILE.formatted(server.url(), S3Server.ACCESS_KEY, keyOfVolumes, S3Server.SECRET_KEY),
+            """
+            name: demo
+            kubernetes: 1.36.3
+            masters: {m1: 10.77.0.11}
+            addons: {local-storage: {}}
+            etcd:
+              backup:
+                recipient: age1ctsqh3r2x5cetkk4qkgxnnlhukn5hdz7pknau2f4q569qlrh2qgsd6wtyq
+                s3: {url: "%1$s/etcd/prod", accessKey: %2$s, secretKey: %4$s}
+            volumes: {backup: {password: x, s3: {url: "%1$s/volumes", accessKey: %3$s, secretKey: %4$s}}}
+            """
+                .formatted(server.url(), S3Server.ACCESS_KEY, keyOfVolumes, S3Server.SECRET_KEY),
             Path.of("cluster.yaml"),
             Path.of("/"))
         .spec()
