@@ -8,6 +8,7 @@ import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.OptOut;
 import dev.mainstay.model.Profile;
 import dev.mainstay.model.SecuritySpec;
@@ -53,6 +54,12 @@ final class Protections {
               spec -> spec.security().encryptSecrets() || EffectiveSpec.hasOwnEncryption(spec),
               file -> file.get(OptOut.SECRETS_ENCRYPTION),
               (_, host) -> encryptsSecrets(host.runtime().encryption())),
+          new Protection(
+              "addons.ingress.https",
+              "HTTPS for the domains of the ingress",
+              spec -> IngressSpec.of(spec).https().isPresent(),
+              file -> file.addons().stream().noneMatch(addon -> addon.name().equals("ingress")),
+              (_, _) -> false),
           profile(Profile.BASELINE),
           profile(Profile.CIS),
           new Protection(

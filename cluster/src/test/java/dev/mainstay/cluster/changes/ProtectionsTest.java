@@ -252,6 +252,15 @@ final class ProtectionsTest {
   }
 
   @Test
+  void aSiteDoesNotReturnToHttpUnnoticed() {
+    String https = "addons: {ingress: {https: {email: ops@example.org, domains: [example.org]}}}";
+    assertThat(dropped("addons: {ingress: {}}", cluster(NEW, https)))
+        .containsExactly("addons.ingress.https");
+    assertThat(dropped(https, cluster(NEW, https))).isEmpty();
+    assertThat(dropped("", cluster(NEW, https))).isEmpty();
+  }
+
+  @Test
   void backupsDoNotLoseTheirEncryptionUnnoticed() {
     String recipient =
         "etcd: {backup: {recipient:"
