@@ -26,7 +26,8 @@ report_wireguard_identity() {
 # Prints what TunnelState reads.
 report_wireguard() {
   local mode key=''
-  [ -f /etc/mainstay/wireguard.sh ] || return 0
+  # If only the script counted, an encrypted cluster could look like one that sends clear text.
+  [ -f /etc/mainstay/wireguard.sh ] || [ -f /etc/systemd/system/mainstay-wireguard.service ] || return 0
   read_wireguard_mode
   echo "wireguard-mode $mode"
   report_wireguard_identity

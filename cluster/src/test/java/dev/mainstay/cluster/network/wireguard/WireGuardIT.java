@@ -211,6 +211,19 @@ final class WireGuardIT extends ScriptSandbox {
   }
 
   @Test
+  void aHostThatHasLostItsScriptStillReportsItsMode() throws Exception {
+    assertThat(
+            run(
+                4,
+                true,
+                """
+                on 1 rm /etc/mainstay/wireguard.sh; report 1 mode || echo none
+                on 1 install -D /dev/null /etc/systemd/system/mainstay-wireguard.service; report 1 mode
+                """))
+        .containsExactly("none", "wireguard-mode require");
+  }
+
+  @Test
   void theMtuIsLoweredAgainAfterFlannelRestarts() throws Exception {
     assertThat(
             run(

@@ -130,7 +130,7 @@ pause() {
     wait -n
     return
   fi
-  for ((tick = 0; tick < 25; tick++)); do [ -e /run/flannel/subnet.env ] || sleep 0.2; done
+  for ((tick = 0; tick < 10; tick++)); do [ -e /run/flannel/subnet.env ] || sleep 0.5; done
 }
 
 mkdir -p /run/mainstay
