@@ -66,6 +66,10 @@ record PeerList(long generation, List<Peer> peers) {
     return new PeerList(generation, all);
   }
 
+  boolean lacksKeyOf(Peer peer) {
+    return peers.stream().noneMatch(listed -> listed.key().equals(peer.key()));
+  }
+
   /** Without the nodes that have left the cluster. */
   PeerList limitedTo(ClusterSpec spec) {
     return new PeerList(

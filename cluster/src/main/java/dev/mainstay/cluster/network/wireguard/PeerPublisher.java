@@ -17,7 +17,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
 final class PeerPublisher {
 
   static final Duration DEADLINE = Duration.ofMinutes(2);
+  private static final int MAX_ROUNDS = 8;
 
   private final StepContext context;
   private final Tunnels tunnels;
@@ -117,12 +120,29 @@ final class PeerPublisher {
         .forEach(failures::remove);
     Secret text = Secret.of(next.text());
     // A host that has failed once would delay every later list.
-    FanOut.present(
-            receivers.stream().filter(node -> !failures.containsKey(node)).toList(),
-            node -> send(node, text))
-        .forEach(failure -> failures.put(failure.getKey(), failure.getValue()));
+    List<NodeSpec> working =
+        receivers.stream().filter(node -> !failures.containsKey(node)).toList();
+    for (List<NodeSpec> round :
+        rounds(working, node -> peer(node).filter(base::lacksKeyOf).isPresent())) {
+      FanOut.present(round, node -> send(node, text))
+          .forEach(failure -> failures.put(failure.getKey(), failure.getValue()));
+    }
     published = included;
     return next;
+  }
+
+  /**
+   * The order in which hosts get a list. Two hosts that learn each other's keys at the same moment
+   * both begin a handshake. That delays it by 5 s, and wireguard-go may even derive different keys
+   * on the two sides, which stops their traffic for 15 s.
+   */
+  static <T> List<List<T>> rounds(List<T> nodes, Predicate<T> hasNewKey) {
+    List<T> added = nodes.stream().filter(hasNewKey).toList();
+    return Stream.concat(
+            Stream.of(nodes.stream().filter(hasNewKey.negate()).toList()),
+            added.stream()
+                .gather(Gatherers.windowFixed(Math.max(1, Math.ceilDiv(added.size(), MAX_ROUNDS)))))
+        .toList();
   }
 
   private Optional<Map.Entry<NodeSpec, Failure>> send(NodeSpec node, Secret text)

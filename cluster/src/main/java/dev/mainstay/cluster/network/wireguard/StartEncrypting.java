@@ -38,8 +38,8 @@ public record StartEncrypting() implements RunnableAction {
   /** The ID of its step, and its phase. */
   public static final String ID = "network/encrypt";
 
-  /** WireGuard repeats a lost handshake after five seconds. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(12);
+  /** WireGuard replaces a session that gets no response after 15 seconds. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {

@@ -7,9 +7,21 @@ import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.model.ClusterSpec;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class PeerListTest {
+
+  @Test
+  void hostsWithNewKeysGetAListInTurnAfterAllOthers() {
+    assertThat(PeerPublisher.rounds(List.of(3, 1, 4, 2), host -> host > 2))
+        .containsExactly(List.of(1, 2), List.of(3), List.of(4));
+    assertThat(PeerPublisher.rounds(List.of(1, 2), _ -> false)).containsExactly(List.of(1, 2));
+    List<Integer> many = IntStream.range(0, 201).boxed().toList();
+    List<List<Integer>> rounds = PeerPublisher.rounds(many, host -> host > 0);
+    assertThat(rounds).hasSize(9);
+    assertThat(rounds.stream().flatMap(List::stream)).containsExactlyElementsOf(many);
+  }
 
   private static final Peer M1 = peer("m1", "192.0.2.1", "fd00::1");
   private static final Peer W1 = peer("w1", "192.0.2.2");
