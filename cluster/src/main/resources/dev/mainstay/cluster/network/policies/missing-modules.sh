@@ -1,16 +1,3 @@
-# Prints each of the kernel modules $@ that is known to be unavailable. An argument has the form MODULE:CONFIG_OPTION. Changes nothing.
-can_load=false
-# A container uses the modules of its machine, which it cannot see.
-if command -v modprobe > /dev/null && ! systemd-detect-virt -cq; then can_load=true; fi
-config=$(gzip -dc /proc/config.gz 2> /dev/null || cat "/boot/config-$(uname -r)" 2> /dev/null) || config=
-for entry; do
-  module=${entry%:*} option=CONFIG_${entry#*:}
-  if [ -e "/sys/module/$module" ] || [[ $config = *$'\n'"$option=y"* ]]; then
-    continue
-  elif $can_load; then
-    # Hardening guides block a module with "install MODULE /bin/false".
-    if ! actions=$(modprobe -nv "$module" 2> /dev/null) || grep -qE '^install .*/(true|false)' <<< "$actions"; then echo "$module"; fi
-  elif [ -n "$config" ] && [[ $config != *$'\n'"$option=m"* ]]; then
-    echo "$module"
-  fi
-done
+# Prints those of the kernel modules $@ that are unavailable. Changes nothing.
+# Needs: modules
+missing_modules "$@"

@@ -1,9 +1,8 @@
 # Prints what matters to WireGuard on this host, as "KEY DETAIL" lines. Changes nothing. $@: the networks of pods.
-# Needs: network/wireguard/state
+# Needs: modules network/wireguard/state
 set +e
 exec 2> /dev/null
-# Hardening guides block a module with "install MODULE /bin/false".
-if [ ! -d /sys/module/wireguard ] && { ! actions=$(modprobe -nv wireguard) || [[ $actions = install* ]]; }; then
+if [ -n "$(missing_modules wireguard:WIREGUARD)" ]; then
   echo "no-module -"
   [ -c /dev/net/tun ] || echo "no-tun -"
 fi
