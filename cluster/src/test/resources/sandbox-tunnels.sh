@@ -2,7 +2,6 @@
 # Two hosts, 1 and 2, on one bridge. Each has its own files, VXLAN as flannel sets it up, and a pod.
 # The caller sets $files, a directory with the tunnel's files, and $ip, the IP family.
 # shellcheck disable=SC2154
-printf 'tcp 6 TCP\nudp 17 UDP\n' > /etc/protocols
 mkdir -p /usr/local/lib/mainstay/wireguard/bin
 ln -s /usr/bin/wg /usr/bin/wireguard-go /usr/local/lib/mainstay/wireguard/bin
 ip link add wire up type bridge

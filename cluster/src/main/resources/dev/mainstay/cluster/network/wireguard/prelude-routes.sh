@@ -1,7 +1,8 @@
 # The routing rules that send flannel's packets into the tunnel.
 # Needs: network/wireguard/state
 # systemd-networkd deletes the rules and routes of other programs, unless they have the protocol "kernel".
-vxlan_rule="priority 47 iif lo ipproto udp dport 8472 table $wireguard_table protocol kernel"
+# ip knows UDP by its name only if the host has /etc/protocols.
+vxlan_rule="priority 47 iif lo ipproto 17 dport 8472 table $wireguard_table protocol kernel"
 probe_rule="priority 48 oif $wireguard table $wireguard_table protocol kernel"
 # Without flannel's route to a node, the packets for its pods would follow the default route in clear text.
 pod_route_rule="priority 32740 table main protocol kernel" pod_drop_rule="priority 32741 blackhole protocol kernel"

@@ -11,8 +11,9 @@ list_wireguard() {
   local family
   # Newer versions count the elements of a set in a comment.
   timeout 10 nft -t list table inet mainstay-wireguard | sed 's/[[:space:]]*# count.*//'
+  # A kernel may lack IPv6.
   for family in -4 -6; do
-    printf '%s\n' "rule show priority "{47,48,32740,32741} "route show table $wireguard_table" | ip $family -force -batch -
+    printf '%s\n' "rule show priority "{47,48,32740,32741} "route show table $wireguard_table" | ip $family -force -batch - || true
   done
   wg show $wireguard dump | awk 'NR == 1 {print $2, $3} NR > 1 {print $1, $4 | "sort"}'
 } 2>&1

@@ -211,6 +211,20 @@ final class WireGuardIT extends ScriptSandbox {
   }
 
   @Test
+  void aKernelWithoutIpv6CanReportItsRules() throws Exception {
+    assertThat(
+            run(
+                4,
+                true,
+                """
+                connect
+                printf '#!/bin/sh\\necho "no family $1"; [ "$1" = -4 ]\\n' > /usr/local/bin/ip; chmod 755 /usr/local/bin/ip
+                on 1 $call eval 'set -e; list_wireguard; echo listed' | grep -E 'family -6|listed'
+                """))
+        .containsExactly("no family -6", "listed");
+  }
+
+  @Test
   void aHostThatHasLostItsScriptStillReportsItsMode() throws Exception {
     assertThat(
             run(
