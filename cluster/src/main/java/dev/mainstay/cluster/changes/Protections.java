@@ -7,6 +7,7 @@ import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.OptOut;
@@ -58,7 +59,8 @@ final class Protections {
               "addons.ingress.https",
               "HTTPS for the domains of the ingress",
               spec -> IngressSpec.of(spec).https().isPresent(),
-              file -> file.addons().stream().noneMatch(addon -> addon.name().equals("ingress")),
+              // Autopilot changes no add-on, and its configuration is newer than a restored one.
+              file -> !file.has(BuiltInAddon.INGRESS) || file.get(EffectiveSpec.AS_APPLIED),
               (_, _) -> false),
           profile(Profile.BASELINE),
           profile(Profile.CIS),

@@ -134,7 +134,10 @@ final class ProtectionsTest {
   }
 
   private static List<String> dropped(String lines, ClusterFacts facts) {
-    ClusterSpec file = file(lines);
+    return dropped(file(lines), facts);
+  }
+
+  private static List<String> dropped(ClusterSpec file, ClusterFacts facts) {
     return Protections.dropped(new ClusterState(file, EffectiveSpec.of(file, facts), facts))
         .stream()
         .map(Loss::name)
@@ -258,6 +261,8 @@ final class ProtectionsTest {
         .containsExactly("addons.ingress.https");
     assertThat(dropped(https, cluster(NEW, https))).isEmpty();
     assertThat(dropped("", cluster(NEW, https))).isEmpty();
+    ClusterSpec ofAutopilot = file("addons: {ingress: {}}").with(EffectiveSpec.AS_APPLIED, true);
+    assertThat(dropped(ofAutopilot, cluster(NEW, https))).isEmpty();
   }
 
   @Test
