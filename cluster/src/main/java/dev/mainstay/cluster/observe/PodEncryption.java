@@ -6,6 +6,7 @@ import dev.mainstay.cluster.hosts.TunnelState;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.file.PodEncryptionKey;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Decides whether a cluster encrypts the traffic of its pods. */
 public final class PodEncryption {
@@ -34,10 +35,12 @@ public final class PodEncryption {
             .filter(HostFacts::isNode)
             .map(host -> host.runtime().tunnel())
             .toList();
+    long lead = 2 * tunnels.stream().filter(TunnelState::carriesTraffic).count() - tunnels.size();
+    Predicate<TunnelState.Mode> occurs =
+        mode -> tunnels.stream().anyMatch(tunnel -> tunnel.mode() == mode);
+    // A host that has lost its files also requires the tunnel, although no probe may have passed.
+    boolean isMajority = lead > 0 || (lead == 0 && !occurs.test(TunnelState.Mode.STANDBY));
     return PodEncryptionKey.usesHostTunnel(spec)
-        && (tunnels.isEmpty()
-            || (tunnels.stream().anyMatch(tunnel -> tunnel.mode() == TunnelState.Mode.REQUIRE)
-                && 2 * tunnels.stream().filter(TunnelState::carriesTraffic).count()
-                    >= tunnels.size()));
+        && (tunnels.isEmpty() || (isMajority && occurs.test(TunnelState.Mode.REQUIRE)));
   }
 }

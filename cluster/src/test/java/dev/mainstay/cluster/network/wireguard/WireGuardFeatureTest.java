@@ -26,6 +26,7 @@ import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.ObservationError;
+import dev.mainstay.cluster.observe.PodEncryption;
 import dev.mainstay.cluster.pipeline.Observation;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.HostFile;
@@ -288,6 +289,16 @@ final class WireGuardFeatureTest {
     assertThat(ids(plan)).contains(StartEncrypting.ID);
     assertThat(ids(plan(OFF.with(EffectiveSpec.AS_APPLIED, true))))
         .noneMatch(id -> id.matches(".*(wireguard|network/).*"));
+  }
+
+  @Test
+  void aHostThatHasLostItsModeDoesNotOutvoteOneInStandby() {
+    provision(Mode.STANDBY);
+    provision("w1", Mode.REQUIRE, "");
+    powerOff("w2");
+    assertThat(PodEncryption.isRequired(ON, facts(ON))).isFalse();
+    provision("m1", Mode.ABSENT, "");
+    assertThat(PodEncryption.isRequired(ON, facts(ON))).isTrue();
   }
 
   @Test
