@@ -50,6 +50,11 @@ public final class ProblemSummary {
     return Message.join("\n", of(problems).stream().map(Problem::report).toList());
   }
 
+  /** Up to five names, or else {@link #hosts}. */
+  public static String names(List<String> names) {
+    return names.size() > 5 ? hosts(names) : String.join(", ", names);
+  }
+
   /** {@code 970 hosts (w1, w2, w3, ...)}. */
   public static String hosts(List<String> names) {
     return "%d hosts (%s%s)"

@@ -132,7 +132,8 @@ public record CheckOutcomes(RemoteScripts remote, ClusterState cluster, Clock cl
             .collect(Collectors.toCollection(TreeSet::new));
     seen.forEach(node -> failed.remove(node.name()));
     if (!failed.isEmpty()) {
-      warn.accept(unknown("network", "the pod network on " + names(List.copyOf(failed))));
+      warn.accept(
+          unknown("network", "the pod network on " + ProblemSummary.names(List.copyOf(failed))));
     }
     return seen;
   }
@@ -143,9 +144,5 @@ public record CheckOutcomes(RemoteScripts remote, ClusterState cluster, Clock cl
         where,
         "could not check " + subject,
         Message.of("Run %s to test the cluster with new pods.", mainstay("verify")));
-  }
-
-  static String names(List<String> nodes) {
-    return nodes.size() > 5 ? ProblemSummary.hosts(nodes) : String.join(", ", nodes);
   }
 }

@@ -16,6 +16,7 @@ import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.ProblemSummary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -76,7 +77,7 @@ record PathHealth(Queries queries, ClusterState cluster, boolean isThorough) {
           CheckOutcomes.unknown(
               "network",
               "all paths from the pods on "
-                  + CheckOutcomes.names(unknown)
+                  + ProblemSummary.names(unknown)
                   + restrictions.explanation()));
     }
     return problems;
@@ -147,7 +148,7 @@ record PathHealth(Queries queries, ClusterState cluster, boolean isThorough) {
                 paths.stream().allMatch(one -> one.address().isIpv6())
                     ? "IPv6 pod traffic"
                     : "pod traffic",
-                CheckOutcomes.names(
+                ProblemSummary.names(
                     paths.stream()
                         .flatMap(Tested::ends)
                         .filter(end -> !end.equals(node))

@@ -4,6 +4,7 @@ import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.ProblemSummary;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -68,7 +69,7 @@ final class ServiceRules {
             CheckOutcomes.unknown(
                 "kube-proxy",
                 "the Service rules on "
-                    + CheckOutcomes.names(names)
+                    + ProblemSummary.names(names)
                     + ", because port 10249 on loopback has no metrics"));
   }
 

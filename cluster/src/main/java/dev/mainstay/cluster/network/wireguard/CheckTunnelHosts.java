@@ -10,6 +10,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.ProblemSummary;
 import dev.mainstay.model.file.PodEncryptionKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ record CheckTunnelHosts(Queries queries, ClusterSpec spec, ClusterFacts facts) {
               WireGuardError.WIREGUARD_IN_USERSPACE,
               "network.encrypt",
               "the kernel has no WireGuard on %s, so the slower wireguard-go encrypts the traffic of pods there"
-                  .formatted(TunnelHealth.names(userspace)),
+                  .formatted(ProblemSummary.names(userspace)),
               "For more throughput, install a kernel with the module wireguard, and reboot."));
     }
     return problems;

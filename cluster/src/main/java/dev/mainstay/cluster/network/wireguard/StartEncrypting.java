@@ -129,7 +129,7 @@ public record StartEncrypting() implements RunnableAction {
                 WireGuardError.WIREGUARD_BLOCKED,
                 receiver.name(),
                 "packets from %s to UDP port 8472 do not arrive through the WireGuard tunnel"
-                    .formatted(TunnelHealth.names(unheard)),
+                    .formatted(ProblemSummary.names(unheard)),
                 "In the hosts' firewalls, allow UDP port 8472 on the interface "
                     + TunnelState.INTERFACE
                     + "."));

@@ -12,6 +12,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.ProblemSummary;
 import dev.mainstay.model.file.PodEncryptionKey;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,8 +27,6 @@ import java.util.TreeSet;
 
 /** Finds tunnels that are down, pairs of nodes that cannot reach each other, and clear text. */
 record TunnelHealth(ClusterSpec spec, ClusterFacts facts) {
-
-  private static final int MOST_NAMES = 5;
 
   List<Problem> problems() {
     if (!PodEncryptionKey.usesHostTunnel(spec)) {
@@ -75,7 +74,7 @@ record TunnelHealth(ClusterSpec spec, ClusterFacts facts) {
               WireGuardError.POD_TRAFFIC_UNENCRYPTED,
               "network.encrypt",
               "flannel's VXLAN does not run on %s, and no other pod network is encrypted"
-                  .formatted(names(bypassing)),
+                  .formatted(ProblemSummary.names(bypassing)),
               "Start flannel there. With another network plugin, set `network.encrypt` to false and"
                   + " use the plugin's own encryption."));
     }
@@ -133,18 +132,11 @@ record TunnelHealth(ClusterSpec spec, ClusterFacts facts) {
                     WireGuardError.WIREGUARD_BLOCKED,
                     node.getKey(),
                     "has no WireGuard handshake with %s on UDP port %d"
-                        .formatted(names(others), TunnelState.PORT),
+                        .formatted(ProblemSummary.names(others), TunnelState.PORT),
                     "Allow this port between the nodes, in the hosts' firewalls and in any firewall"
                         + " of your provider."));
           }
         });
     return problems;
-  }
-
-  static String names(List<String> names) {
-    return names.size() <= MOST_NAMES
-        ? String.join(", ", names)
-        : "%s and %d more"
-            .formatted(String.join(", ", names.subList(0, MOST_NAMES)), names.size() - MOST_NAMES);
   }
 }
