@@ -74,7 +74,9 @@ record PlanTunnels(Planning plan) {
   /** A node that leaves keeps its access until its pods are gone. */
   void store() {
     List<NodeSpec> changing = changing();
-    if (changing.isEmpty() && (tunnels().installed().isEmpty() || !tunnels().hasOutdatedLists())) {
+    // An interrupted creation may have connected all hosts before there was an API.
+    boolean isStored = plan.facts().api().isPresent() && !tunnels().hasOutdatedLists();
+    if (changing.isEmpty() && (tunnels().installed().isEmpty() || isStored)) {
       return;
     }
     Set<String> after =

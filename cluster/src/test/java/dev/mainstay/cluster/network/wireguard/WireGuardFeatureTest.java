@@ -242,6 +242,17 @@ final class WireGuardFeatureTest {
   }
 
   @Test
+  void aResumedCreationStoresTheListThatItsHostsAlreadyHave() {
+    for (NodeSpec node : FILE.nodes()) {
+      provision(node.name().value(), Mode.REQUIRE, "");
+      FakeHost unjoined = new FakeHost(node);
+      unjoined.runtime = host(node.name().value()).runtime;
+      hosts.put(node.name().value(), unjoined);
+    }
+    assertThat(ids(plan(ON))).contains(PlanTunnels.PEERS).doesNotContain("hosts/wireguard/w1");
+  }
+
+  @Test
   void aRunningClusterStartsToEncryptAfterAllOtherSteps() {
     provision(Mode.ABSENT);
     Plan<Action> plan = plan(ON);
