@@ -28,7 +28,8 @@ public record PolicyManifest(String text, String digest) {
             .replace("@IMAGE@", image)
             .replace("@IPV4@", String.valueOf(pods.of(false).isPresent()))
             .replace("@IPV6@", String.valueOf(pods.of(true).isPresent()))
-            .replace("@IPTABLES@", pods.first().isIpv6() ? "ip6tables" : "iptables")
+            .replace("@IPTABLES@", iptables(pods.first()))
+            .replace("@PROXY_TABLES@", proxyTables(spec))
             .replace(
                 "@SERVICES@",
                 spec.network().services().all().stream()
@@ -41,5 +42,19 @@ public record PolicyManifest(String text, String digest) {
             .replace("@ENDPOINT_PORT@", String.valueOf(ClusterSpec.ENDPOINT_PORT));
     String digest = HostFile.sha256(text).substring(0, 16);
     return new PolicyManifest(text.replace("@DIGEST@", digest), digest);
+  }
+
+  /** The programs whose tables kube-proxy writes too. */
+  private static String proxyTables(ClusterSpec spec) {
+    return spec.network().hasKubeProxy()
+            && !"nftables".equals(spec.settings().kubeProxy().get("mode"))
+        ? spec.network().pods().all().stream()
+            .map(PolicyManifest::iptables)
+            .collect(Collectors.joining(" "))
+        : "";
+  }
+
+  private static String iptables(Cidr network) {
+    return network.isIpv6() ? "ip6tables" : "iptables";
   }
 }

@@ -45,6 +45,18 @@ spec:
       - name: @NAME@
         image: @IMAGE@
         imagePullPolicy: IfNotPresent
+        # kube-router restores a copy of the whole filter table, which deletes the chains that kube-proxy has created meanwhile.
+        # If that breaks kube-proxy's first synchronization, the node has no Service rules until the next change, for up to an hour.
+        command:
+        - /bin/sh
+        - -c
+        - |
+          tries=0
+          for iptables in @PROXY_TABLES@; do
+            until "$iptables-save" -t nat | grep -q '^-A KUBE-SERVICES ' || [ $((tries += 1)) -gt 40 ]; do sleep 0.5; done
+          done
+          exec kube-router "$@"
+        - sh
         args:
         - --run-firewall=true
         - --run-router=false

@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
+import dev.mainstay.model.ClusterFile;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.KubernetesVersion;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks which chains and sets the cleanup removes. The E2E tests run it on a real filter table.
@@ -103,6 +109,37 @@ final class PolicyScriptsIT extends ScriptSandbox {
     assertThat(
             sandbox(kernel + container + "echo '#!/bin/sh' > /usr/local/bin/gzip\n" + check).out())
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"iptables, 0, 0", "iptables, 3, 3", "iptables, 99, 40", "nftables, 99, 0"})
+  void theControllerStartsAfterKubeProxyButDoesNotDependOnIt(String mode, int delay, int pauses)
+      throws Exception {
+    ClusterSpec spec =
+        ClusterFile.decode(
+                "name: demo\nkubernetes: %s\nmasters: {m1: 192.0.2.1}\nkubeProxy: {mode: %s}\n"
+                    .formatted(KubernetesVersion.DEFAULT, mode),
+                Path.of("cluster.yaml"),
+                Path.of("/"))
+            .spec()
+            .orElseThrow();
+    String start =
+        PolicyManifest.of(spec, "image")
+            .text()
+            .replaceFirst("(?s).*\n +- \\|\n(.*?) +- sh\n.*", "$1");
+    Result result =
+        sandbox(
+            """
+            cd /usr/local/bin; : > /run/pauses
+            printf '#!/bin/sh\\necho >> /run/pauses\\n' > sleep
+            printf '#!/bin/sh\\n[ $(wc -l < /run/pauses) -lt %d ] || echo -A KUBE-SERVICES -j KUBE-NODEPORTS\\n' > iptables-save
+            printf '#!/bin/sh\\necho "$1" $(wc -l < /run/pauses)\\n' > kube-router
+            chmod 755 sleep iptables-save kube-router
+            PATH=$PWD:$PATH sh -s -- --flag << 'EOF'
+            %sEOF
+            """
+                .formatted(delay, start));
+    assertThat(result.out()).isEqualTo("--flag " + pauses + "\n");
   }
 
   @Test
