@@ -91,4 +91,21 @@ public record KubeObject(ObjectId id, JsonNode tree, String text) {
   public String toString() {
     return id.shown("");
   }
+
+  /** Whether the controller of this workload has yet to replace some of its pods. */
+  public boolean isRollingOut() {
+    JsonNode status = tree().path("status");
+    JsonNode strategy = tree().at("/spec/updateStrategy");
+    boolean isManual =
+        strategy.path("type").asString("").equals("OnDelete")
+            || strategy.at("/rollingUpdate/partition").asInt(0) > 0
+            || tree().at("/spec/paused").asBoolean(false)
+            || id().kind().equals("ReplicaSet");
+    boolean hasOldPods =
+        status.path("updatedReplicas").asInt(0) < status.path("replicas").asInt(0)
+            || status.path("updatedNumberScheduled").asInt(0)
+                < status.path("desiredNumberScheduled").asInt(0);
+    return status.path("observedGeneration").asLong(0) < tree().at("/metadata/generation").asLong(0)
+        || (hasOldPods && !isManual);
+  }
 }

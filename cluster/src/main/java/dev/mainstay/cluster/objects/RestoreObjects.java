@@ -32,6 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
 record RestoreObjects(ObjectGroup group, List<KubeObject> objects, Optional<KubeObject> restarted)
     implements RunnableAction {
   private static final Duration DELETION = Duration.ofMinutes(2);
+  private static final Duration ROLLOUT = Duration.ofMinutes(1);
 
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
@@ -61,9 +62,19 @@ record RestoreObjects(ObjectGroup group, List<KubeObject> objects, Optional<Kube
       // A ConfigMap that had lost one key may have a wrong value in another.
       repair(api, defects(api, lost).stream().filter(counts.and(one -> !one.isLost())).toList());
     }
-    api.change(
-        restarted.map(workload -> restart(workload, context.observe().clock().instant())).stream()
-            .toList());
+    if (restarted.isPresent()) {
+      KubeObject workload = restarted.get();
+      api.change(List.of(restart(workload, context.observe().clock().instant())));
+      // All pods can be ready between two replacements. A node that is down blocks the rollout.
+      context
+          .remote()
+          .waitUpTo(ROLLOUT)
+          .untilTrue(() ->
+              api.find(LiveObject.read(workload))
+                  .filter(live -> KubeObject.of(live).isRollingOut())
+                  .isEmpty())
+          .unlessStopped();
+    }
     List<Defect> left = defects(api, objects).stream().filter(counts).toList();
     if (!left.isEmpty()) {
       throw notRestored(

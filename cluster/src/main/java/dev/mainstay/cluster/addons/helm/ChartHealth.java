@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Checks for {@code status} that each add-on is installed, has its objects, and runs its workloads.
@@ -187,20 +186,7 @@ public final class ChartHealth {
 
   /** What is missing until all pods of a workload that has just changed are ready. */
   static Optional<String> unfinishedRollout(KubeObject workload) {
-    JsonNode status = workload.tree().path("status");
-    JsonNode strategy = workload.tree().at("/spec/updateStrategy");
-    boolean isManual =
-        strategy.path("type").asString("").equals("OnDelete")
-            || strategy.at("/rollingUpdate/partition").asInt(0) > 0
-            || workload.tree().at("/spec/paused").asBoolean(false)
-            || workload.id().kind().equals("ReplicaSet");
-    boolean hasOldPods =
-        status.path("updatedReplicas").asInt(0) < status.path("replicas").asInt(0)
-            || status.path("updatedNumberScheduled").asInt(0)
-                < status.path("desiredNumberScheduled").asInt(0);
-    return status.path("observedGeneration").asLong(0)
-                < workload.tree().at("/metadata/generation").asLong(0)
-            || (hasOldPods && !isManual)
+    return workload.isRollingOut()
         ? Optional.of("has not replaced all of its pods")
         : shortage(workload);
   }
