@@ -5,6 +5,7 @@ import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.network.NetworkError;
+import dev.mainstay.cluster.network.wireguard.WireGuardError;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.nodes.settings.KubeadmObjects;
 import dev.mainstay.cluster.objects.ObjectError;
@@ -45,6 +46,7 @@ final class OutcomeCauses {
                   OutcomeError.DNS_FAILING),
               true,
               List.of(
+                  WireGuardError.WIREGUARD_DOWN,
                   StatusError.KERNEL_PARAMETER_CHANGED,
                   OutcomeError.POD_NETWORK_DAMAGED,
                   StatusError.POD_OUTSIDE_NETWORK,

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.checks.cluster.ClusterHealth;
 import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.hosts.HostError;
 import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.network.wireguard.WireGuardError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.model.ClusterSpec;
@@ -90,6 +92,13 @@ final class ExplainProblemsTest {
         "kube-apiserver|exited|9|1|deadline exceeded",
         "etcd|exited|5|1|no space left on device");
     assertThat(roots()).containsExactly("m2: full +4", "m2: drift +0", "w1: is not Ready +0");
+  }
+
+  @Test
+  void aTunnelThatIsDownExplainsWhyThePodsOfItsNodeAreUnreachable() {
+    has(OutcomeError.PODS_UNREACHABLE, "w1", "no response");
+    has(WireGuardError.WIREGUARD_DOWN, "w1", "down");
+    assertThat(roots()).containsExactly("w1: down +1");
   }
 
   @Test
