@@ -104,7 +104,9 @@ final class NetworkKeys {
                               + " largest IP packet that it can carry. Pods get a smaller MTU, to"
                               + " leave room for the VXLAN headers. With `backend: host-gw`, pods"
                               + " get the full MTU. With IPv6, the value must be at least 1350, or"
-                              + " 1280 with `host-gw`.")
+                              + " 1280 with `host-gw`."
+                              + " [Encryption](../tasks/encrypt-traffic.md#check-the-tunnel) needs"
+                              + " up to 1430.")
                       .defaultRule("The MTU of the nodes' interfaces.")
                       .example("network: {mtu: 1400}")
                       .onChange(

@@ -88,7 +88,7 @@ final class PlaygroundUpCommand extends ClusterCommand {
       names = "--addons",
       paramLabel = "all",
       description =
-          "Enforce NetworkPolicies and install the built-in add-ons: metrics-server, local-storage,"
+          "Install the built-in add-ons: metrics-server, local-storage,"
               + " load-balancer and ingress. This adds them to the cluster file, also for an"
               + " existing playground.")
   @Nullable String addons;

@@ -101,6 +101,10 @@ record CheckTunnelHosts(Queries queries, ClusterSpec spec, ClusterFacts facts) {
           "with `plugin: none`, only a running flannel that sends everything through VXLAN on UDP"
               + " port 8472 can be encrypted");
     }
+    return mtuObstacle(spec);
+  }
+
+  static Optional<String> mtuObstacle(ClusterSpec spec) {
     int needed =
         SMALLEST_IPV6_MTU + spec.network().vxlanOverhead() + TunnelFiles.wireGuardOverhead(spec);
     return spec.network().pods().of(true).isPresent()

@@ -84,6 +84,7 @@ public final class WireGuardFeature implements Feature {
         facts.reachable(spec.nodes()).stream()
             .filter(node ->
                 purpose == Purpose.CHECK
+                    || CheckTunnelHosts.mtuObstacle(spec).isPresent()
                     || !facts.isNode(node)
                     || !(ciliumEncrypts || new Tunnels(spec, facts).of(node).carriesTraffic()))
             .toList();

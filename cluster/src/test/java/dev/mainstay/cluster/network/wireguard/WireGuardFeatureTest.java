@@ -27,6 +27,8 @@ import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.observe.PodEncryption;
+import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Observation;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.HostFile;
@@ -455,5 +457,19 @@ final class WireGuardFeatureTest {
     assertThat(problems)
         .hasSize(expected.isEmpty() ? 0 : 1)
         .allMatch(problem -> problem.what().contains(expected));
+  }
+
+  @Test
+  void aPlanRefusesAnMtuThatIsTooLowForAnEncryptedCluster() throws InterruptedException {
+    provision(Mode.REQUIRE);
+    ClusterSpec spec =
+        parse(
+            "masters: {m1: 10.77.0.11}\n"
+                + "network: {pods: '10.244.0.0/16,fd00:1::/56', mtu: 1400, encrypt: true}");
+    assertThat(
+            new WireGuardFeature()
+                .preflight(
+                    new FakeHosts(), new ClusterState(spec, spec, facts(ON)), Feature.Purpose.PLAN))
+        .anyMatch(problem -> problem.isError() && problem.what().contains("at least 1410"));
   }
 }
