@@ -26,6 +26,7 @@
     <module>controller</module>
     <module>bundle</module>
     <module>cluster</module>
+    <module>features</module>
     <module>operations</module>
     <module>server</module>
     <module>playground</module>

@@ -44,6 +44,41 @@
     </dependency>
     <dependency>
       <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-volumes</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-servers</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-ingress</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-addons</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-autopilot</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-adoption</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-drill</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
       <artifactId>mainstay-operations</artifactId>
     </dependency>
     <dependency>

@@ -10,8 +10,7 @@
   </parent>
   <artifactId>mainstay-cluster</artifactId>
   <name>Mainstay: cluster</name>
-  <description>The domain: kubeadm, etcd, local proxy, hosts block</description>
-
+  <description>The core: kubeadm, etcd, certificates, local proxies and the pod network</description>
 
   <properties>
     <!-- These tests compute many checksums. -->
@@ -93,7 +92,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- the tests of operations use its fixtures -->
+            <!-- The tests of the features and of operations use its fixtures. -->
             <id>tests</id>
             <goals>
               <goal>test-jar</goal>

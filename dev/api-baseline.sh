@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Records the classes of docs/library.md, and the types in their signatures, for LibraryApiTest. Run it at a release, after ./check.
+# Records the classes and members that docs/library.md and its example name, for LibraryApiTest. Run it at a release, after ./check.
 # $1: another checkout to record, in which ./mainstay has been built.
 set -eu
 here=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)

@@ -1,6 +1,7 @@
 # Sourced by ./mainstay: builds the program when a source is newer than the last build.
 # Whatever ./mainstay and "./package zip" run must work on macOS, with bash 3.2 and without GNU's options.
-MODULES="model engine ssh endpoint controller bundle cluster operations server playground cli"
+FEATURES="features/volumes features/servers features/ingress features/addons features/autopilot features/adoption features/drill"
+MODULES="model engine ssh endpoint controller bundle cluster $FEATURES operations server playground cli"
 
 # Only ./check checks the format and the dependencies.
 UNCHECKED="-Denforcer.skip -Dspotless.check.skip"
@@ -46,12 +47,12 @@ remove_outdated_jars() {
 # Deletes the classes whose sources have changed or are gone, and the classes that name one of them.
 remove_outdated_classes() {
   local class source
-  find ./*/target/{,test-}classes -path '*/dev/mainstay/*.class' ! -name '*[$-]*' ! -name 'Jte*' 2> /dev/null | while read -r class; do
+  find ./{*,features/*}/target/{,test-}classes -path '*/dev/mainstay/*.class' ! -name '*[$-]*' ! -name 'Jte*' 2> /dev/null | while read -r class; do
     source=${class/target\/classes/src/main/java}
     source=${source/target\/test-classes/src/test/java}
     source=${source%.class}.java
     [[ -e $source && ! $source -nt $class ]] || { rm "$class"; basename "$class" .class; }
-  done | grep -rlwF -f /dev/stdin ./*/src/{main,test}/java |
+  done | grep -rlwF -f /dev/stdin ./{*,features/*}/src/{main,test}/java |
     sed 's|src/main/java|target/classes|; s|src/test/java|target/test-classes|; s|java$|class|' | xargs rm -f
 }
 
@@ -64,7 +65,7 @@ lock_build() { if command -v flock > /dev/null; then flock 9; else perl -e 'floc
 build_if_stale() {
   local here=$1 stamp=$1/cli/target/.built sources=() module
   for module in $MODULES; do sources+=("$here/$module/src/main" "$here/$module/pom.xml"); done
-  if [ -f "$stamp" ] && [ -z "$(find "${sources[@]}" "$here/pom.xml" -newer "$stamp" -print -quit)" ]; then
+  if [ -f "$stamp" ] && [ -z "$(find "${sources[@]}" "$here"/{,features/}pom.xml -newer "$stamp" -print -quit)" ]; then
     return 0
   fi
   find_maven || return 1
@@ -74,7 +75,7 @@ build_if_stale() {
     lock_build
     remove_outdated_jars "$here"
     # shellcheck disable=SC2086 # words
-    "$MVN" -T 2 -pl "${MODULES// /,}" $PROGRAM_ONLY "-Dbuild.commit=$(built_commit)" package 2>&1 | tee .build.log |
+    "$MVN" -T 2 -pl "${MODULES// /,}" -am $PROGRAM_ONLY "-Dbuild.commit=$(built_commit)" package 2>&1 | tee .build.log |
       sed -n 's/^\[INFO\] Building Mainstay: \([a-z]*\).*/ \1/p' | tr -d '\n' >&2
     if [ "${PIPESTATUS[0]}" != 0 ]; then
       printf '\n' >&2

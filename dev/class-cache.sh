@@ -2,7 +2,7 @@
 
 # Prints the classes to archive for the built checkout $1. The server's classes need libraries that other commands do not load.
 class_list() {
-  find "$1"/*/target/classes -name '*.class' ! -name package-info.class ! -path "$1/server/*" | sed 's|.*/target/classes/||; s/[.]class$//' |
+  find "$1"/{*,features/*}/target/classes -name '*.class' ! -name package-info.class ! -path "$1/server/*" | sed 's|.*/target/classes/||; s/[.]class$//' |
     LC_ALL=C sort -ru - "$1/packaging/start-classes.txt"
 }
 

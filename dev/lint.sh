@@ -6,13 +6,13 @@ WRITE_CLASS_PATH="dependency:build-classpath -Dmdep.outputFile=target/class-path
 # Prints the Java files that have changed since the file $1, and those that name one of them. It prints all files if $1 is missing, or
 # if the settings of the analysis have changed.
 java_files_to_lint() {
-  if [ -e "$1" ] && [ -z "$(find pom.xml ./*/pom.xml dev/lint.sh dev/analyzers/{pom.xml,javac-options} -newer "$1")" ] &&
-    [ -z "$(find ./*/src -name package-info.java -newer "$1")" ]; then
-    find ./*/src/{main,test}/java -name '*.java' -newer "$1" -exec basename -s .java {} + | grep -rlwF -f /dev/stdin ./*/src/{main,test}/java
+  if [ -e "$1" ] && [ -z "$(find pom.xml ./{*,features/*}/pom.xml dev/lint.sh dev/analyzers/{pom.xml,javac-options} -newer "$1")" ] &&
+    [ -z "$(find ./{*,features/*}/src -name package-info.java -newer "$1")" ]; then
+    find ./{*,features/*}/src/{main,test}/java -name '*.java' -newer "$1" -exec basename -s .java {} + | grep -rlwF -f /dev/stdin ./{*,features/*}/src/{main,test}/java
     # They turn NullAway on.
-    find ./*/src/{main,test}/java -name package-info.java
+    find ./{*,features/*}/src/{main,test}/java -name package-info.java
   else
-    find ./*/src/{main,test}/java -name '*.java'
+    find ./{*,features/*}/src/{main,test}/java -name '*.java'
   fi
 }
 
@@ -24,7 +24,7 @@ lint_java() {
   touch $work/started
   # A package can have only one package-info.java.
   java_files_to_lint $work/passed | awk -F /java/ '!/package-info/ || !seen[$2]++' > $work/sources
-  class_path=$(printf '%s:' ./*/target/*classes; awk 1 ./*/target/class-path | tr : '\n' | awk '/[.]jar$/ && !seen[$0]++' | paste -sd :)
+  class_path=$(printf '%s:' ./{*,features/*}/target/*classes; awk 1 ./{*,features/*}/target/class-path | tr : '\n' | awk '/[.]jar$/ && !seen[$0]++' | paste -sd :)
   "$JAVA_HOME/bin/javac" $(sed -n 's/^\(--add-[a-z]*\) /-J\1=/p; s/^-XX/-J&/p' .mvn/jvm.config) -J-XX:+UseSerialGC -J-Xms1500m -J-Xmx2g \
     -J-XX:+UseTransparentHugePages -processorpath "$(< $work/class-path)" -cp "$class_path" -d $work @dev/analyzers/javac-options @$work/sources &&
     mv $work/started $work/passed

@@ -126,7 +126,7 @@ list_left_out() {
       site) echo "  the build of the manual" ;;
       actionlint) echo "  the linter for GitHub workflows" ;;
     esac
-    grep -rlE --include='*Test.java' --include='*IT.java' "@Tag\(\"$need\"\)$([ "$need" != root ] || echo '|extends ScriptSandbox')" ./*/src/test |
+    grep -rlE --include='*Test.java' --include='*IT.java' "@Tag\(\"$need\"\)$([ "$need" != root ] || echo '|extends ScriptSandbox')" ./{*,features/*}/src/test |
       sed 's|.*/||; s|[.]java$||' | sort | xargs -r echo "tests tagged $need in" | fold -sw 120 | sed 's/^/  /'
   done
 }
@@ -145,7 +145,8 @@ provide_e2e_tools() {
   find_tool ssh openssh-client "to copy files to hosts" && find_tool openssl openssl "to create certificates" &&
     find_tool curl curl "to test servers" && find_tool jq jq "to read JSON in scripts" || return 1
   ! runs 'Server|ServerVolumes|Guided|CloudProviders' || find_tool chromium chromium "to test the pages of the server" || return 1
-  ! runs 'Encryption|NewDefaults|VirtualMachine' || find_tool tcpdump tcpdump "to capture the traffic of pods" || return 1
+  ! runs 'Adopt|Encryption|NewDefaults|VirtualMachine' || find_tool tcpdump tcpdump "to capture the traffic of pods" || return 1
+  ! runs Smoke || find_tool strace strace "to count the programs on hosts" || return 1
   ! runs Mac || { find_tool zip zip "to build the zip" && find_tool unzip unzip "to unpack it" && find_tool shasum perl "to verify a JDK"; } || return 1
   ! runs VirtualMachine || find_tool qemu-aarch64-static qemu-user-static "to run programs for arm64" || return 1
   ! runs 'Package|ServerLife|CloudProviders|Guided' || find_postgres || return 1

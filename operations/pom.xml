@@ -43,6 +43,41 @@
       <artifactId>mainstay-cluster</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-volumes</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-servers</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-ingress</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-addons</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-autopilot</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-adoption</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-drill</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

@@ -39,7 +39,7 @@ build_program() {
   mkdir -p "$source" "$1"
   git archive HEAD | tar -xf - -C "$source"
   # shellcheck disable=SC2086 # words
-  if ! (cd "$source" && "$MVN" -q -pl "${MODULES// /,}" -Ppackages $PROGRAM_ONLY "-Dbuild.version=$version" \
+  if ! (cd "$source" && "$MVN" -q -pl "${MODULES// /,}" -am -Ppackages $PROGRAM_ONLY "-Dbuild.version=$version" \
       "-Dbuild.commit= ($(git -C "$here" rev-parse --short=10 HEAD))" \
       "-Dproject.build.outputTimestamp=$SOURCE_DATE_EPOCH" package) > "$work/build.log" 2>&1; then
     cat "$work/build.log" >&2

@@ -1,5 +1,6 @@
 # What a cluster of one master answers (its files are not what Mainstay would write), to whichever of Mainstay's scripts asks: each reads its own keys only.
-encoded() { printf '%s %s\n' "$1" "$(base64 -w0)"; }
+json() { printf '%s %s\n' "$1" "$(tr -d '\n')"; }
+text() { printf 'text %q\n' "$1"$'\n'"$(cat)"$'\n'; }
 
 # observe.sh
 cat <<'LINES'
@@ -8,26 +9,23 @@ init systemd
 hostname m1
 machine-id 0123456789abcdef0123456789abcdef
 cgroup 2
-cpus 4
-memory-mib 3924
-disk-free-mib 31337
-cap-sys-resource 1
+allowed-cpus 0-3
+online-cpus 0-3
+memory-kib 4018176
+disk /var/lib 1 4096 9000000 8000000 90000 80000
+disk /var/lib/etcd 1 4096 9000000 8000000 90000 80000
+capabilities 1ffffffffff
 conntrack-writable 1
-nameservers 2
+pod-families ipv4
 listens 22 sshd
 listens 6443 kube-apiserver
 listens 7443 haproxy
 file aaaa /etc/mainstay/haproxy.cfg
 file bbbb /etc/crictl.yaml
-mode 644 /etc/crictl.yaml
-unit containerd active enabled
-unit kubelet active enabled
-unit mainstay-proxy active enabled
-artifact 1111
+stat 644 root:root 1 2 3 /etc/crictl.yaml
 trace /etc/kubernetes/kubelet.conf
-cluster-endpoint https://api.rehearsal.internal:7443
-kubeconfig kubelet https://127.0.0.1:6443
-advertises 127.0.0.1
+server admin https://api.rehearsal.internal:7443
+server kubelet https://127.0.0.1:6443
 ready 1
 kubelet v1.36.3
 round-trip-class 150
@@ -35,50 +33,53 @@ master-asked 127.0.0.2
 round-trip 127.0.0.2 80
 LINES
 echo "clock $(date +%s%3N)"
-encoded hosts-file <<'LINES'
+printf 'Id=%s.service\nActiveState=active\nUnitFileState=enabled\n\n' containerd kubelet mainstay-proxy | text units
+text /var/lib/mainstay/installed <<< '1111 1 2 /etc/crictl.yaml'
+text /var/lib/kubelet/config.yaml <<< $'clusterDNS:\n- 10.96.0.10\nresolvConf: /etc/resolv.conf'
+text /etc/resolv.conf <<< 'nameserver 192.0.2.1'
+text /etc/hosts <<'LINES'
 127.0.0.1 localhost
 # BEGIN mainstay rehearsal generation 1
 127.0.0.1 api.rehearsal.internal
 127.0.0.1 m1.rehearsal.internal m1
 # END mainstay rehearsal
 LINES
-encoded node-json <<< '{"clusterId": "11111111-2222-3333-4444-555555555555", "cluster": "rehearsal", "node": "m1", "role": "master"}'
-encoded stage <<< provisioned
+text /etc/mainstay/node.json <<< '{"clusterId": "11111111-2222-3333-4444-555555555555", "cluster": "rehearsal", "node": "m1", "role": "master"}'
+text /etc/mainstay/stage <<< provisioned
 
 # cluster.sh
-encoded nodes <<'LINES'
+json nodes <<'LINES'
 {"items": [{"metadata": {"name": "m1.rehearsal.internal"}, "status": {
   "addresses": [{"address": "127.0.0.1", "type": "InternalIP"}],
   "conditions": [{"type": "Ready", "status": "True"}], "nodeInfo": {"kubeletVersion": "v1.36.3"}}}]}
 LINES
-encoded daemonsets <<'LINES'
+json daemonsets <<'LINES'
 {"kind": "DaemonSetList", "items": [{"metadata": {"name": "kube-proxy"}, "status": {"desiredNumberScheduled": 1, "numberReady": 1}}]}
 LINES
-encoded deployments <<'LINES'
+json deployments <<'LINES'
 {"kind": "DeploymentList", "items": [{"metadata": {"name": "coredns"}, "spec": {"replicas": 2}, "status": {"readyReplicas": 2}}]}
 LINES
-encoded network <<'LINES'
+json network <<'LINES'
 {"kind": "DaemonSetList", "items": [{"metadata": {"name": "kube-flannel-ds"}, "status": {"desiredNumberScheduled": 1, "numberReady": 1}}]}
 LINES
-encoded endpoints <<< '{"items": [{"endpoints": [{"addresses": ["127.0.0.1"]}]}]}'
-encoded description <<< '{"data": {"cluster.json": "{\"name\": \"rehearsal\"}"}}'
-encoded corefile <<< '{"data": {"Corefile": ".:53 { kubernetes cluster.local }"}}'
-encoded policies <<< '{"items": []}'
-encoded runtimes <<< '{"items": []}'
-encoded members <<'LINES'
+json endpoints <<< '{"items": [{"endpoints": [{"addresses": ["127.0.0.1"]}]}]}'
+json description <<< '{"data": {"cluster.json": "{\"name\": \"rehearsal\"}"}}'
+json corefile <<< '{"data": {"Corefile": ".:53 { kubernetes cluster.local }"}}'
+json policies <<< '{"items": []}'
+json runtimes <<< '{"items": []}'
+json members <<'LINES'
 {"members": [{"ID": 10276657743932975437, "name": "m1.rehearsal.internal",
   "peerURLs": ["https://m1.rehearsal.internal:2380"]}]}
 LINES
-encoded etcd-status <<'LINES'
+json etcd-status <<'LINES'
 [{"Status": {"header": {"member_id": 10276657743932975437}, "leader": 10276657743932975437}}]
 LINES
 
-# health.sh; the certificate is valid for 100 years
+# Also observe.sh. The certificate is valid for 100 years
 echo "backend masters self no check 3600"
 echo "backend alive self UP 3600"
 echo "backend ready self UP 3600"
-encoded "certificate /etc/kubernetes/pki/apiserver.crt" <<'LINES'
------BEGIN CERTIFICATE-----
+json "certificate /etc/kubernetes/pki/apiserver.crt" <<'LINES'
 MIIBcTCCARigAwIBAgIUGiC63zf2JgFev/Xre1W02NvGip0wCgYIKoZIzj0EAwIw
 DzENMAsGA1UEAwwEbGVhZjAgFw0yNjExMjMxNjQwMDBaGA8yMTI2MTAzMDE2NDAw
 MFowDzENMAsGA1UEAwwEbGVhZjBZMBMGByqGSM49AgEGCCqGSM49AwEHA0IABCNl
@@ -87,6 +88,5 @@ WpzmxcBuQPPJJeUKyLyjUDBOMB0GA1UdDgQWBBRqFyZQEHYo5LxSRxTdRhDzWi3g
 fDAfBgNVHSMEGDAWgBRqFyZQEHYo5LxSRxTdRhDzWi3gfDAMBgNVHRMBAf8EAjAA
 MAoGCCqGSM49BAMCA0cAMEQCIGmMgsQeOPN2Xq7xvr758rFdeIgeW9SHPyeheZ/v
 TAOeAiBYsMVWjAeIuc/Yl1JIQ39xs7WNV0zQ8ZGisxvIwUkWKQ==
------END CERTIFICATE-----
 LINES
 echo "end ok"

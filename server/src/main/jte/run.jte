@@ -1,4 +1,4 @@
-@import dev.mainstay.cluster.volumes.VolumeHandling
+@import dev.mainstay.cluster.gate.VolumeHandling
 @import dev.mainstay.operations.json.PlanJson
 @import dev.mainstay.server.clusters.RevisionDiff
 @import dev.mainstay.server.pages.Frame

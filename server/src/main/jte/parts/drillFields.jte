@@ -1,4 +1,4 @@
-@import dev.mainstay.cluster.drill.Fault
+@import dev.mainstay.features.drill.Fault
 @import dev.mainstay.operations.DrillRequest
 @import dev.mainstay.server.pages.NodeChoices
 @param NodeChoices choices

@@ -5,11 +5,8 @@ import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +17,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The bundle cache of one user. Each bundle has a directory that is named after its Kubernetes
@@ -217,11 +213,7 @@ public final class BundleCache {
   }
 
   private static long made(Bundle bundle) {
-    try {
-      return Files.getLastModifiedTime(bundle.directory().resolve(Bundle.MANIFEST)).toMillis();
-    } catch (IOException e) {
-      return 0;
-    }
+    return bundle.directory().resolve(Bundle.MANIFEST).toFile().lastModified();
   }
 
   private BundleException unusable(Exception cause) {
@@ -237,25 +229,12 @@ public final class BundleCache {
     if (!Files.exists(tree)) {
       return;
     }
-    Files.walkFileTree(
-        tree,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure)
-              throws IOException {
-            if (failure != null) {
-              throw failure;
-            }
-            Files.delete(folder);
-            return FileVisitResult.CONTINUE;
-          }
-        });
+    try (Stream<Path> paths = Files.walk(tree)) {
+      for (Path path : paths.toList().reversed()) {
+        Files.delete(path);
+      }
+    } catch (UncheckedIOException unreadable) {
+      throw unreadable.getCause();
+    }
   }
 }

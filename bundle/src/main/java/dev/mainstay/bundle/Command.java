@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -81,17 +82,9 @@ public record Command(List<String> line, Path directory, Map<String, String> env
 
   /** Runs to the end and returns its output's lines. */
   public List<String> lines(String advice) throws IOException, InterruptedException {
-    List<String> lines = new ArrayList<>();
-    Ended ended =
-        run(text -> {
-          synchronized (lines) {
-            lines.add(text);
-          }
-        });
-    require(ended, advice);
-    synchronized (lines) {
-      return List.copyOf(lines);
-    }
+    List<String> lines = Collections.synchronizedList(new ArrayList<>());
+    require(run(lines::add), advice);
+    return List.copyOf(lines);
   }
 
   void require(Ended ended, String advice) {

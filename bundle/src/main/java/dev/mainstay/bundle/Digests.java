@@ -36,13 +36,12 @@ public final class Digests {
 
   public static String of(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return of(in);
+      return of(in, sha256());
     }
   }
 
   /** That of all bytes that {@code in} still has. */
-  static String of(InputStream in) throws IOException {
-    MessageDigest digest = sha256();
+  public static String of(InputStream in, MessageDigest digest) throws IOException {
     byte[] buffer = new byte[BUFFER];
     for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
       digest.update(buffer, 0, read);

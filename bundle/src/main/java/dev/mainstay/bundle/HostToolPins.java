@@ -14,17 +14,12 @@ import java.util.TreeMap;
  * The host tools that this Mainstay puts into a new bundle. An installed Mainstay package contains
  * the tools. A source checkout downloads Debian's current packages instead, and pins only their
  * minimum versions.
+ *
+ * @param classes may contain the packed tools
  */
-public final class HostToolPins {
+public record HostToolPins(ClassLoader classes) {
   /** The name of their artifact. */
   public static final String ARTIFACT = "host-tools";
-
-  private final ClassLoader classes;
-
-  /** With the packed tools that {@code classes} may contain. */
-  public HostToolPins(ClassLoader classes) {
-    this.classes = classes;
-  }
 
   static HostToolPins ofThisProgram() {
     return new HostToolPins(HostToolPins.class.getClassLoader());

@@ -1,9 +1,9 @@
 package dev.mainstay.bundle;
 
-import java.util.Locale;
+import dev.mainstay.model.Worded;
 
 /** The kind of an artifact, which determines how a host installs it. */
-public enum Kind {
+public enum Kind implements Worded {
   /** An executable file that is copied to its destination with mode 0755. */
   BINARY,
   /** An OCI image layout as a tar archive, for {@code ctr -n k8s.io images import --local}. */
@@ -13,10 +13,5 @@ public enum Kind {
   /** A Debian package; only bundles of format 1 have them. */
   PACKAGE,
   /** A file of an add-on that only the control machine uses, such as a chart. */
-  FILE;
-
-  /** The word that the manifest uses: {@code binary}. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
-  }
+  FILE
 }

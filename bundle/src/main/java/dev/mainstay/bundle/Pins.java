@@ -58,7 +58,7 @@ public record Pins(
 
   /** The Kubernetes versions that have pins, oldest first. */
   public static List<KubernetesVersion> versions() {
-    return new String(resource("versions"), StandardCharsets.UTF_8)
+    return text("versions")
         .lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty())
@@ -151,8 +151,7 @@ public record Pins(
   /** Of a version that is not {@linkplain #isPinned pinned}, it still needs {@code go mod tidy}. */
   public byte[] goMod(String component) {
     String template = template(component);
-    String text =
-        new String(resource(component + "-" + template + "/go.mod"), StandardCharsets.UTF_8);
+    String text = text(component + "-" + template + "/go.mod");
     if (!isPinned(component)) {
       text =
           text.replaceAll(
@@ -183,7 +182,7 @@ public record Pins(
 
   /** The rows of a text file among the pins; the last column may contain spaces. */
   static List<List<String>> table(String name, int columns) {
-    return new String(resource(name), StandardCharsets.UTF_8)
+    return text(name)
         .lines()
         .filter(line -> !line.isBlank() && !line.startsWith("#"))
         .map(line -> List.of(line.split(" ", columns)))

@@ -65,7 +65,7 @@ record StoredArtifact(Path directory, Artifact artifact) {
                 .formatted(size(), artifact.size()));
       }
       try (InputStream in = read()) {
-        return Optional.of(Digests.of(in))
+        return Optional.of(Digests.of(in, Digests.sha256()))
             .filter(sha256 -> !sha256.equals(artifact.sha256()))
             .map(sha256 ->
                 "the file has the SHA-256 digest %s, but the manifest specifies %s"

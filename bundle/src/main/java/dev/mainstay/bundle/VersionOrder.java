@@ -1,6 +1,7 @@
 package dev.mainstay.bundle;
 
 import java.math.BigInteger;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,16 +21,13 @@ public final class VersionOrder {
     }
     // epoch, upstream version, Debian revision
     for (int part = 1; part <= 3; part++) {
-      int order = compare(group(left, part), group(right, part));
+      int order =
+          compare(Objects.toString(left.group(part), ""), Objects.toString(right.group(part), ""));
       if (order != 0) {
         return order < 0;
       }
     }
     return false;
-  }
-
-  private static String group(Matcher matcher, int group) {
-    return matcher.group(group) == null ? "" : matcher.group(group);
   }
 
   private static int compare(String left, String right) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.go.GoComponent;
-import dev.mainstay.bundle.make.BundleBuild;
 import dev.mainstay.bundle.make.Contents;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.KubernetesVersion;
@@ -23,7 +22,7 @@ class PinsTest {
 
   @Test
   void haveTheVersionThatInitProposes() {
-    assertThat(BundleBuild.versions()).contains(KubernetesVersion.DEFAULT).isSorted();
+    assertThat(Bundle.versions()).contains(KubernetesVersion.DEFAULT).isSorted();
   }
 
   @ParameterizedTest

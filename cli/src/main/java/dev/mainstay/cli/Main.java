@@ -28,6 +28,7 @@ import dev.mainstay.cli.commands.playground.PlaygroundCommand;
 import dev.mainstay.cli.commands.serve.ServeCommand;
 import dev.mainstay.cli.commands.volumes.VolumesCommand;
 import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.SessionCommand;
 import dev.mainstay.cli.terminal.CrashLog;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.Session;
@@ -74,7 +75,7 @@ import picocli.CommandLine.HelpCommand;
     addMethodSubcommands = false,
     description = "Highly available Kubernetes on servers you already own.",
     synopsisSubcommandLabel = "COMMAND")
-public final class Main {
+public record Main(Session session) implements SessionCommand.Root {
   // set by the launcher: somebody sits there to read questions and to answer them, wherever the
   // output goes
   private static final String PERSON = "mainstay.person";
@@ -90,8 +91,6 @@ public final class Main {
 
   /** What picocli says where a group of commands stands alone. */
   private static final String NO_COMMAND = "Missing required subcommand";
-
-  private Main() {}
 
   /** Runs the command line and ends the process with its exit code. */
   public static void main(String[] arguments) {
@@ -226,38 +225,38 @@ public final class Main {
    */
   private static CommandLine commands(Session session, List<String> words) {
     Map<String, Supplier<Object>> all = new LinkedHashMap<>();
-    all.put("init", () -> new InitCommand(session));
-    all.put("adopt", () -> new AdoptCommand(session));
-    all.put("check", () -> new CheckCommand(session));
-    all.put("plan", () -> new PlanCommand(session));
-    all.put("apply", () -> new ApplyCommand(session));
-    all.put("status", () -> new StatusCommand(session));
-    all.put("verify", () -> new VerifyCommand(session));
-    all.put("logs", () -> new LogsCommand(session));
-    all.put("support-bundle", () -> new SupportBundleCommand(session));
-    all.put("kubeconfig", () -> new KubeconfigCommand(session));
-    all.put("connect", () -> new ConnectCommand(session));
-    all.put("drill", () -> new DrillCommand(session));
-    all.put("fence", () -> new FenceCommand(session));
-    all.put("autopilot", () -> AutopilotCommand.commands(session));
-    all.put("certs", () -> CertsCommand.commands(session));
-    all.put("etcd", () -> EtcdCommand.commands(session));
-    all.put("volumes", () -> VolumesCommand.commands(session));
-    all.put("secrets", () -> SecretsCommand.commands(session));
-    all.put("runs", () -> RunsCommand.commands(session));
-    all.put("release", () -> new ReleaseCommand(session));
-    all.put("reset", () -> new ResetCommand(session));
-    all.put("destroy", () -> new DestroyCommand(session));
-    all.put("serve", () -> ServeCommand.commands(session));
-    all.put("bundle", () -> BundleCommand.commands(session));
-    all.put("playground", () -> PlaygroundCommand.commands(session));
-    all.put("schema", () -> new SchemaCommand(session));
-    CommandLine line = new CommandLine(new Main());
+    all.put("init", InitCommand::new);
+    all.put("adopt", AdoptCommand::new);
+    all.put("check", CheckCommand::new);
+    all.put("plan", PlanCommand::new);
+    all.put("apply", ApplyCommand::new);
+    all.put("status", StatusCommand::new);
+    all.put("verify", VerifyCommand::new);
+    all.put("logs", LogsCommand::new);
+    all.put("support-bundle", SupportBundleCommand::new);
+    all.put("kubeconfig", KubeconfigCommand::new);
+    all.put("connect", ConnectCommand::new);
+    all.put("drill", DrillCommand::new);
+    all.put("fence", FenceCommand::new);
+    all.put("autopilot", AutopilotCommand::new);
+    all.put("certs", CertsCommand::new);
+    all.put("etcd", EtcdCommand::new);
+    all.put("volumes", VolumesCommand::new);
+    all.put("secrets", SecretsCommand::new);
+    all.put("runs", RunsCommand::new);
+    all.put("release", ReleaseCommand::new);
+    all.put("reset", ResetCommand::new);
+    all.put("destroy", DestroyCommand::new);
+    all.put("serve", ServeCommand::new);
+    all.put("bundle", BundleCommand::new);
+    all.put("playground", PlaygroundCommand::new);
+    all.put("schema", SchemaCommand::new);
+    CommandLine line = new CommandLine(new Main(session));
     int first = afterOptions(words);
     Supplier<Object> asked = first < words.size() ? all.get(words.get(first)) : null;
     if (asked == null) {
       all.forEach((name, command) -> line.addSubcommand(name, command.get()));
-      addThoseAboutAll(line, session);
+      addThoseAboutAll(line);
     } else {
       line.addSubcommand(words.get(first), asked.get());
     }
@@ -267,8 +266,8 @@ public final class Main {
     return line;
   }
 
-  private static void addThoseAboutAll(CommandLine line, Session session) {
-    line.addSubcommand(new CompletionCommand(session));
+  private static void addThoseAboutAll(CommandLine line) {
+    line.addSubcommand(new CompletionCommand());
     CommandLine earlier = new CommandLine(new AutoComplete.GenerateCompletion());
     earlier.getCommandSpec().usageMessage().hidden(true);
     line.addSubcommand(earlier);

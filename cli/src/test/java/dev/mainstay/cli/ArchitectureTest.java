@@ -12,12 +12,10 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import dev.mainstay.cluster.Features;
-import dev.mainstay.cluster.adoption.release.ReleaseCluster;
 import dev.mainstay.cluster.certificates.RenewCertificates;
 import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.changes.Planner;
-import dev.mainstay.cluster.drill.RunDrill;
 import dev.mainstay.cluster.encryption.RotateKey;
 import dev.mainstay.cluster.etcd.members.DefragmentEtcd;
 import dev.mainstay.cluster.etcd.restore.RecoverEtcd;
@@ -35,8 +33,11 @@ import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Reason;
 import dev.mainstay.engine.Step;
+import dev.mainstay.features.adoption.release.ReleaseCluster;
+import dev.mainstay.features.drill.RunDrill;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ErrorCode;
+import dev.mainstay.operations.run.ApplyLoop;
 import dev.mainstay.operations.run.LockedPlan;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PlanRunner;
@@ -67,28 +68,32 @@ final class ArchitectureTest {
 
   /** What each package may know of the others. */
   private static final Map<String, List<String>> KNOWS =
-      Map.of(
-          "model",
-          List.of(),
-          "engine",
-          List.of("model"),
-          "ssh",
-          List.of("model"),
-          "endpoint",
-          List.of("model", "ssh"),
-          "controller",
-          List.of(),
-          "bundle",
-          List.of("model"),
+      Map.ofEntries(
+          Map.entry("model", List.of()),
+          Map.entry("engine", List.of("model")),
+          Map.entry("ssh", List.of("model")),
+          Map.entry("endpoint", List.of("model", "ssh")),
+          Map.entry("controller", List.of()),
+          Map.entry("bundle", List.of("model")),
           // both download Debian packages, from one mirror
-          "playground",
-          List.of("model", "bundle"),
-          "cluster",
-          List.of("model", "engine", "ssh", "endpoint", "controller", "bundle"),
-          "operations",
-          List.of("model", "engine", "ssh", "endpoint", "bundle", "cluster"),
-          "server",
-          List.of("model", "engine", "ssh", "bundle", "cluster", "operations"));
+          Map.entry("playground", List.of("model", "bundle")),
+          Map.entry(
+              "cluster", List.of("model", "engine", "ssh", "endpoint", "controller", "bundle")),
+          Map.entry(
+              "features",
+              List.of("model", "engine", "ssh", "endpoint", "controller", "bundle", "cluster")),
+          Map.entry(
+              "operations",
+              List.of("model", "engine", "ssh", "endpoint", "bundle", "cluster", "features")),
+          Map.entry(
+              "server",
+              List.of("model", "engine", "ssh", "bundle", "cluster", "features", "operations")));
+
+  private static final String[] DOMAIN = {"dev.mainstay.cluster..", "dev.mainstay.features.."};
+
+  private static boolean isInDomain(JavaClass type) {
+    return JavaClass.Predicates.resideInAnyPackage(DOMAIN).test(type);
+  }
 
   @Test
   void arrowsRunOnlyDownward() {
@@ -102,6 +107,7 @@ final class ArchitectureTest {
               "controller",
               "bundle",
               "cluster",
+              "features",
               "operations",
               "server",
               "playground",
@@ -124,7 +130,10 @@ final class ArchitectureTest {
     noClasses()
         .that()
         .resideInAnyPackage(
-            "dev.mainstay.cluster..", "dev.mainstay.endpoint..", "dev.mainstay.operations..")
+            "dev.mainstay.cluster..",
+            "dev.mainstay.features..",
+            "dev.mainstay.endpoint..",
+            "dev.mainstay.operations..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.mainstay.ssh.mina..", "org.apache.sshd..")
@@ -159,10 +168,10 @@ final class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             "dev.mainstay.cluster.remote",
-            "dev.mainstay.cluster.hosts",
+            "dev.mainstay.cluster.facts",
             "dev.mainstay.cluster.kubeadm",
             "dev.mainstay.cluster.observe",
-            "dev.mainstay.cluster.network.proxy")
+            "dev.mainstay.cluster.proxy")
         .check(CLASSES);
   }
 
@@ -248,21 +257,34 @@ final class ArchitectureTest {
   }
 
   @Test
+  void theTopLevelPackagesOfTheCoreHaveNoCycles() {
+    slices().matching("dev.mainstay.cluster.(*)..").should().beFreeOfCycles().check(CLASSES);
+  }
+
+  /** Only the loop runs rounds, so no step can start an apply. */
+  @Test
+  void onlyOperationsStartTheLoop() {
+    assertThat(CLASSES.get(ApplyLoop.class).getConstructorCallsToSelf())
+        .map(call -> call.getOriginOwner().getSimpleName())
+        .containsOnly("ApplyOperation", "RestoreOperation", "TaskRun");
+  }
+
+  @Test
   void theSharedPackagesKnowNoFeature() {
     String[] shared =
         Stream.of(
                 "remote",
                 "api",
-                "hosts",
+                "facts",
                 "observe",
                 "kubeadm",
                 "lock",
                 "plan",
-                "checks.cluster",
+                "health",
                 "steps",
                 "pipeline",
-                "nodes.gate",
-                "nodes.cloud.state")
+                "gate",
+                "health.cloud")
             .map("dev.mainstay.cluster."::concat)
             .toArray(String[]::new);
     noClasses()
@@ -280,7 +302,8 @@ final class ArchitectureTest {
   void onlyOneClassWaits() {
     noClasses()
         .that()
-        .resideInAnyPackage("dev.mainstay.cluster..", "dev.mainstay.operations..")
+        .resideInAnyPackage(
+            "dev.mainstay.cluster..", "dev.mainstay.features..", "dev.mainstay.operations..")
         .should()
         .callMethodWhere(
             DescribedPredicate.describe(
@@ -322,14 +345,15 @@ final class ArchitectureTest {
     return type.isAssignableTo(Feature.class)
         ? method.matches("paths|validate|warnings|tasks|assess")
             || (method.equals("files") && access.isDeclaredInLambda())
-        : type.getName().startsWith("dev.mainstay.cluster.")
+        : isInDomain(type)
             && type.getSimpleName()
                 .matches(
                     "Planner|ChangeGuard|UpgradePath|Preflight|AssessStatus|Plan(Adoption|Charts|Drill|Encryption|Recovery|Renewal|Restore|Rotation)");
   }
 
   /**
-   * Follows {@code calls} through the module cluster, and describes those that leave the process.
+   * Follows {@code calls} through the core and the features, and describes those that leave the
+   * process.
    */
   private static Set<String> effects(Stream<JavaAccess<?>> calls) {
     Pattern effect =
@@ -351,7 +375,7 @@ final class ArchitectureTest {
       JavaAccess<?> call = open.pop();
       if (effect.matcher(call.getTarget().getFullName()).find()) {
         found.add(call.getDescription());
-      } else if (call.getTargetOwner().getName().startsWith("dev.mainstay.cluster.")
+      } else if (isInDomain(call.getTargetOwner())
           && call.getTarget().resolveMember().orElse(null) instanceof JavaCodeUnit target
           && visited.add(target)) {
         open.addAll(target.getAccessesFromSelf());
@@ -391,7 +415,7 @@ final class ArchitectureTest {
       // A task only names its codes.
       if (!access.getName().matches("tasks?")
           && visited.add(access.getTarget().getFullName())
-          && access.getTargetOwner().getName().startsWith("dev.mainstay.cluster.")
+          && isInDomain(access.getTargetOwner())
           && access.getTarget().resolveMember().orElse(null) instanceof JavaCodeUnit target) {
         open.addAll(target.getAccessesFromSelf());
       }
@@ -412,7 +436,7 @@ final class ArchitectureTest {
             CLASSES.get(ErrorCode.class).getAllSubclasses().stream()
                 .filter(type ->
                     type.isEnum()
-                        && type.getPackageName().startsWith("dev.mainstay.cluster.volumes"))
+                        && type.getPackageName().startsWith("dev.mainstay.features.volumes"))
                 .flatMap(type -> Stream.of(type.reflect().getEnumConstants()))
                 .map(ErrorCode.class::cast))
         .isNotEmpty()

@@ -98,8 +98,8 @@ final class CheckScriptTest {
   @Test
   void everyClassThatIsNotEntirelyLongIsInOneSuite() throws Exception {
     String classes =
-        bash("grep -rL --include='*E2E.java' '^@Tag(\"long\")' */src/test | sed 's|.*/||;"
-                + " s|.java||'")
+        bash("grep -rL --include='*E2E.java' '^@Tag(\"long\")' {*,features/*}/src/test | sed"
+                + " 's|.*/||; s|.java||'")
             .output();
     assertThat(
             bash("for suite in $(suite_names all); do suite_classes $suite; done | tr , '\\n'")
@@ -132,16 +132,19 @@ final class CheckScriptTest {
 
   @Test
   void everyTestIsInThePackageWhereTheScriptLooksForIt() throws Exception {
-    assertThat(bash("find */src/test/java -name '*Test.java' -o -name '*IT.java'").output().lines())
+    assertThat(
+            bash("find {*,features/*}/src/test/java -name '*Test.java' -o -name '*IT.java'")
+                .output()
+                .lines())
         .isNotEmpty()
-        .allMatch(file -> file.matches("(\\w+)/src/test/java/dev/mainstay/\\1/.*"));
+        .allMatch(file -> file.matches("([\\w/]+)/src/test/java/dev/mainstay/\\1/.*"));
   }
 
   @Test
   void everyClassWithALongTestIsListed() throws Exception {
     String tagged =
-        bash("grep -rl --include='*E2E.java' '@Tag(\"long\")' */src/test | sed 's|.*/||;"
-                + " s|E2E.java||'")
+        bash("grep -rl --include='*E2E.java' '@Tag(\"long\")' {*,features/*}/src/test | sed"
+                + " 's|.*/||; s|E2E.java||'")
             .output();
 
     assertThat(bash("./check --long --list").output().lines().map(line -> line.split(" ", 2)[0]))

@@ -32,9 +32,15 @@ final class ErrorCodesTest {
   /** The Java sources and scripts of the product, with wrapped string literals joined. */
   private static Map<Path, String> sources() throws IOException {
     Map<Path, String> sources = new TreeMap<>();
-    try (Stream<Path> modules = Files.list(ROOT)) {
+    try (Stream<Path> modules = Files.walk(ROOT, 2)) {
       for (Path main :
-          modules.map(module -> module.resolve("src/main")).filter(Files::isDirectory).toList()) {
+          modules
+              .filter(module ->
+                  ROOT.relativize(module).getNameCount() == 1
+                      || module.startsWith(ROOT.resolve("features")))
+              .map(module -> module.resolve("src/main"))
+              .filter(Files::isDirectory)
+              .toList()) {
         try (Stream<Path> files = Files.walk(main)) {
           for (Path file :
               files.filter(path -> path.toString().matches(".*[.](java|sh)")).toList()) {

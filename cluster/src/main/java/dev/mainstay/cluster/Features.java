@@ -1,7 +1,5 @@
 package dev.mainstay.cluster;
 
-import dev.mainstay.cluster.addons.AddonsFeature;
-import dev.mainstay.cluster.autopilot.AutopilotFeature;
 import dev.mainstay.cluster.certificates.CertificatesFeature;
 import dev.mainstay.cluster.certificates.serving.ServingFeature;
 import dev.mainstay.cluster.checks.pods.OutcomesFeature;
@@ -9,9 +7,6 @@ import dev.mainstay.cluster.encryption.EncryptionFeature;
 import dev.mainstay.cluster.etcd.BackupsFeature;
 import dev.mainstay.cluster.failover.FailoverFeature;
 import dev.mainstay.cluster.hosts.containerd.ContainerdFeature;
-import dev.mainstay.cluster.hosts.preparation.PreparationFeature;
-import dev.mainstay.cluster.ingress.IngressFeature;
-import dev.mainstay.cluster.logins.KeysFeature;
 import dev.mainstay.cluster.network.dns.DnsFeature;
 import dev.mainstay.cluster.network.firewall.FirewallFeature;
 import dev.mainstay.cluster.network.pods.PodNetworkFeature;
@@ -19,9 +14,9 @@ import dev.mainstay.cluster.network.policies.PoliciesFeature;
 import dev.mainstay.cluster.network.virtualip.VirtualIpFeature;
 import dev.mainstay.cluster.network.wireguard.WireGuardFeature;
 import dev.mainstay.cluster.nodes.cloud.CloudFeature;
-import dev.mainstay.cluster.nodes.data.NodeDataFeature;
 import dev.mainstay.cluster.nodes.labels.LabelsFeature;
 import dev.mainstay.cluster.nodes.lifecycle.NodesFeature;
+import dev.mainstay.cluster.nodes.preparation.PreparationFeature;
 import dev.mainstay.cluster.nodes.repair.NodeRepairFeature;
 import dev.mainstay.cluster.nodes.settings.KubeProxyFeature;
 import dev.mainstay.cluster.nodes.shutdown.ShutdownFeature;
@@ -33,32 +28,27 @@ import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.pipeline.ObjectGroup;
 import dev.mainstay.cluster.pipeline.PlanTask;
-import dev.mainstay.cluster.servers.ServersFeature;
-import dev.mainstay.cluster.servers.removal.ServerRemovalFeature;
 import dev.mainstay.cluster.spares.SparesFeature;
 import dev.mainstay.cluster.stored.StoredFeature;
 import dev.mainstay.cluster.upkeep.UpkeepFeature;
 import dev.mainstay.cluster.verify.VerifyFeature;
-import dev.mainstay.cluster.volumes.backup.VolumeBackupsFeature;
-import dev.mainstay.cluster.volumes.disks.VolumeCleanupFeature;
-import dev.mainstay.cluster.volumes.removal.VolumesFeature;
 import dev.mainstay.model.ClusterSpec;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
-/** The one list of features. */
+/**
+ * The features of the core, and those that the modules under {@code features/} provide as services.
+ */
 public final class Features {
-  /** Within a section of a plan, their tasks are planned and shown in this order. */
-  public static final List<Feature> ALL =
+  private static final List<Feature> CORE =
       List.of(
-          new VolumesFeature(),
           new NodesFeature(),
-          new NodeDataFeature(),
           new PreparationFeature(),
           new VirtualIpFeature(),
           new StoredFeature(),
-          new AutopilotFeature(),
           new DnsFeature(),
           new PodNetworkFeature(),
           new LabelsFeature(),
@@ -71,23 +61,57 @@ public final class Features {
           new ServingFeature(),
           new EncryptionFeature(),
           new CertificatesFeature(),
-          new AddonsFeature(),
           new CloudFeature(),
           new BackupsFeature(),
-          new VolumeBackupsFeature(),
-          new VolumeCleanupFeature(),
           new UpkeepFeature(),
           new OutcomesFeature(),
           new VerifyFeature(),
           new SparesFeature(),
-          new KeysFeature(),
           new NodeRepairFeature(),
-          new ServersFeature(),
-          new ServerRemovalFeature(),
-          new IngressFeature(),
           new WireGuardFeature());
 
+  /** Within a section of a plan, their tasks are planned and shown in this order. */
+  public static final List<Feature> ALL = load();
+
   private Features() {}
+
+  private static List<Feature> load() {
+    List<Feature> all = new ArrayList<>(CORE);
+    // The order must not depend on the class path.
+    ServiceLoader.load(Feature.class, Feature.class.getClassLoader()).stream()
+        .map(ServiceLoader.Provider::get)
+        .sorted(Comparator.comparing(feature -> feature.getClass().getName()))
+        .forEach(feature ->
+            all.add(
+                feature
+                    .precedes()
+                    .map(
+                        next -> all.stream().<Class<?>>map(Object::getClass).toList().indexOf(next))
+                    .orElse(all.size()),
+                feature));
+    return List.copyOf(all);
+  }
+
+  /** Without a module, a plan would ignore add-ons, or not know which data a removal loses. */
+  public static void requireModules() {
+    for (String module :
+        List.of("addons", "adoption", "autopilot", "ingress", "servers", "volumes")) {
+      String prefix = "dev.mainstay.features." + module + ".";
+      if (ALL.stream().noneMatch(feature -> feature.getClass().getName().startsWith(prefix))) {
+        throw new IllegalStateException(
+            "Mainstay's feature %s is not on the class path. Depend on the artifact mainstay-operations."
+                .formatted(module));
+      }
+    }
+  }
+
+  /** {@link #ALL}, in which each of {@code instances} replaces the feature of its class. */
+  public static List<Feature> with(List<Feature> instances) {
+    return ALL.stream()
+        .map(feature ->
+            instances.stream().filter(feature.getClass()::isInstance).findFirst().orElse(feature))
+        .toList();
+  }
 
   /** The paths that an inspection of a host must include. */
   public static List<String> paths() {
@@ -120,8 +144,13 @@ public final class Features {
 
   /** The tasks of all features, in the order of a plan. */
   public static List<PlanTask> tasks() {
+    return tasks(ALL);
+  }
+
+  /** The same for some {@code features}. */
+  public static List<PlanTask> tasks(List<Feature> features) {
     return Stream.concat(
-            ALL.stream().flatMap(feature -> feature.tasks().stream()),
+            features.stream().flatMap(feature -> feature.tasks().stream()),
             Stream.of(PlanObjects.task(Features::objects)))
         .sorted(Comparator.comparing(PlanTask::section))
         .toList();

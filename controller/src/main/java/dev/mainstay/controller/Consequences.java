@@ -186,7 +186,7 @@ final class Consequences {
               .filter(now -> now.hasCurrentVerdict() && now.state() == State.DEAD)
               .map(now -> now.change(api, State.SHUTDOWN, Map.of())));
     }
-    new Taints(api, host).update(record.nodeName());
+    new Taints(api, host::now).update(record.nodeName());
   }
 
   private void evict(NodeRecord record, Sight sight) {
@@ -217,7 +217,8 @@ final class Consequences {
         new FenceNode.Target(
             peer(sight),
             record.renewal(),
-            failedAt + context.settings().evictAfterMillis() + FENCING_WINDOW_MILLIS);
+            failedAt + context.settings().evictAfterMillis() + FENCING_WINDOW_MILLIS,
+            false);
     // The reason that held in the window is more useful than the end of the window.
     if (host.uptime() <= target.deadline()
         || (fencing != Fencing.FAILED && !fencing.isWithheld())) {

@@ -218,6 +218,19 @@ final class AdoptE2E {
 
   @Test
   @Order(8)
+  void encryptsItsOwnFlannelOnRequest() throws IOException {
+    ChattyPods pods = new ChattyPods(CLUSTER::kubectl);
+    pods.assertMarkerOnBridge(CLUSTER, 4, true);
+    PLAIN.edit("  plugin: none\n", "  plugin: none\n  encrypt: true\n");
+
+    pods.noticeNothingOf(CLUSTER::applyTwice);
+
+    pods.assertMarkerOnBridge(CLUSTER, 4, false);
+    CLUSTER.kubectl("delete daemonset,service chat");
+  }
+
+  @Test
+  @Order(9)
   void keepsRunningAfterItIsReleased() throws IOException {
     String processes = "pgrep -x 'kubelet|containerd|etcd|kube-apiserver'";
     String before = CLUSTER.on("m1", processes);
@@ -257,7 +270,7 @@ final class AdoptE2E {
 
   @Test
   @Tag("long")
-  @Order(9)
+  @Order(10)
   void isAdoptedAgainWithItsEarlierFile() throws IOException {
     // The certificates still contain the addresses from before the move.
     String refusal = CLUSTER.mainstay("apply", "--yes").err();

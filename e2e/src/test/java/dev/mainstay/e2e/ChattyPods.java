@@ -3,6 +3,7 @@ package dev.mainstay.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +91,17 @@ final class ChattyPods {
                     .formatted(pod, targets));
           }
         });
+  }
+
+  /** Asserts that all pods talk, and whether a capture of their packets can read the marker. */
+  void assertMarkerOnBridge(Cluster cluster, int nodes, boolean isReadable) throws IOException {
+    try (Eavesdropper capture = new Eavesdropper(cluster)) {
+      awaitAllPairs(nodes);
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> capture.largePackets(isReadable ? 8472 : 7447) > 20);
+      assertThat(capture.hasSeen(MARKER)).isEqualTo(isReadable);
+    }
   }
 
   /** The number of requests that have succeeded so far, and of those that have failed. */

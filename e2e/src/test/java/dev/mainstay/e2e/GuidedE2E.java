@@ -8,10 +8,10 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.TimeoutError;
 import com.microsoft.playwright.options.AriaRole;
+import dev.mainstay.bundle.Digests;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.playground.PlaygroundProgress;
 import dev.mainstay.playground.PlaygroundSpec;
-import dev.mainstay.server.storage.RandomText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -187,7 +187,7 @@ final class GuidedE2E {
           zip.stream().filter(entry -> entry.getName().endsWith(".db")).findFirst().orElseThrow();
       assertThat(zip.getInputStream(zip.getEntry(snapshot.getName() + ".json")).readAllBytes())
           .asString()
-          .contains(RandomText.digest(zip.getInputStream(snapshot).readAllBytes()));
+          .contains(Digests.of(zip.getInputStream(snapshot).readAllBytes()));
     }
   }
 

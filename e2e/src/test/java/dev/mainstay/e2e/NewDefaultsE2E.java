@@ -1,12 +1,10 @@
 package dev.mainstay.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.playground.PlaygroundProgress;
 import dev.mainstay.playground.PlaygroundSpec;
 import java.io.IOException;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -39,16 +37,6 @@ final class NewDefaultsE2E {
     return pods;
   }
 
-  private static void podsTalk(ChattyPods pods, int nodes, boolean isReadable) throws IOException {
-    try (Eavesdropper capture = new Eavesdropper(CLUSTER)) {
-      pods.awaitAllPairs(nodes);
-      await()
-          .atMost(Duration.ofSeconds(30))
-          .until(() -> capture.largePackets(isReadable ? 8472 : 7447) > 20);
-      assertThat(capture.hasSeen(ChattyPods.MARKER)).isEqualTo(isReadable);
-    }
-  }
-
   private static String storedSecret() {
     return CLUSTER.on(
         "m1", Cluster.etcdctl("get /registry/secrets/default/card") + " | tr -cd '[:print:]'");
@@ -59,13 +47,13 @@ final class NewDefaultsE2E {
     ChattyPods pods = create(1, 2);
     CLUSTER.kubectl("create secret generic card --from-literal number=" + ChattyPods.MARKER);
     assertThat(storedSecret()).contains(ChattyPods.MARKER);
-    podsTalk(pods, 3, true);
+    pods.assertMarkerOnBridge(CLUSTER, 3, true);
     String containers = "crictl ps -q --name '^chat$'";
     String before = CLUSTER.on("w1", containers);
 
     pods.noticeNothingOf(CLUSTER::applyTwice);
 
-    podsTalk(pods, 3, false);
+    pods.assertMarkerOnBridge(CLUSTER, 3, false);
     assertThat(CLUSTER.on("w1", containers)).isEqualTo(before);
     assertThat(storedSecret()).contains("k8s:enc:").doesNotContain(ChattyPods.MARKER);
     CLUSTER.isHealthy();
@@ -97,7 +85,7 @@ final class NewDefaultsE2E {
           .contains("has no WireGuard handshake with w1 on UDP port 7447");
     });
 
-    podsTalk(pods, 2, true);
+    pods.assertMarkerOnBridge(CLUSTER, 2, true);
     assertThat(CLUSTER.on("w1", "cat /sys/class/net/{flannel.1,cni0}/mtu"))
         .isEqualTo("1450\n1450\n");
     assertThat(CLUSTER.look("plan", "-o", "json").json().findValuesAsString("id"))
@@ -107,6 +95,6 @@ final class NewDefaultsE2E {
 
     CLUSTER.on("w1", "nft delete table ip mine");
     pods.noticeNothingOf(CLUSTER::applyTwice);
-    podsTalk(pods, 2, false);
+    pods.assertMarkerOnBridge(CLUSTER, 2, false);
   }
 }

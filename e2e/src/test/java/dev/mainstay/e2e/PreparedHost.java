@@ -37,6 +37,8 @@ final class PreparedHost {
     cluster.on(
         HOST.value(),
         """
+        # A running tunnel would restore its key, which all copies would then share.
+        systemctl stop mainstay-wireguard
         find /etc /var/lib/mainstay | sort | comm -13 /run/delivered - | grep -v -e containerd -e '/imported$' | sort -r |
           while read -r path; do
             if [ -d "$path" ] && [ ! -L "$path" ]; then rmdir --ignore-fail-on-non-empty "$path"; else rm "$path"; fi

@@ -152,7 +152,11 @@ final class ServerLoginsE2E {
   @Test
   @Order(5)
   void theSourceOfALoginIsFoundThroughSudo() {
-    assertThat(ssh("ci", "m1", "sudo -n bash -c " + Shell.quote(Scripts.script("logins/source"))))
+    assertThat(
+            ssh(
+                "ci",
+                "m1",
+                "sudo -n bash -c " + Shell.quote(Scripts.script("servers/logins/source"))))
         .isEqualTo("source " + CLUSTER.ownAddress());
   }
 }

@@ -84,7 +84,8 @@ final class ShopE2E {
         "dns-record-wrong " + WRONG + " resolves to " + shop.address("services"),
         "https-certificate-failing " + WRONG + " .*does not respond on port 80");
     shop.edit(WRONG + ", ", "");
-    cluster.applyTwice();
+    cluster.succeeds("apply", "--yes", "--accept-loss", "addons.ingress.https");
+    cluster.applyChangesNothing();
     assertThat(shop.problems())
         .noneMatch(problem -> problem.matches("(dns|https|ingress|load|routes?)-.*"));
     for (String domain : List.of(Customer.DOMAIN, CLASSIC)) {

@@ -68,6 +68,32 @@ final class SmokeE2E {
     }
   }
 
+  /** Two masters query the API. A status may also fill a cache, or repeat a slow probe. */
+  @Test
+  @Order(2)
+  void aHealthyStatusStartsFewPrograms(@TempDir Path logs) throws IOException {
+    try (StartedPrograms m1 = new StartedPrograms(CLUSTER, "m1", logs);
+        StartedPrograms m3 = new StartedPrograms(CLUSTER, "m3", logs);
+        StartedPrograms w1 = new StartedPrograms(CLUSTER, "w1", logs)) {
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .pollInSameThread()
+          .untilAsserted(() -> {
+            JsonNode status = CLUSTER.status();
+            List<List<String>> programs = List.of(m1.next(), m3.next(), w1.next());
+            System.out.println(
+                "e2e: programs on m1, m3 and w1: " + programs.stream().map(List::size).toList());
+            assertThat(status.path("state").asString(""))
+                .as("%s", status.path("problems"))
+                .isEqualTo("healthy");
+            assertThat(programs)
+                .allSatisfy(
+                    names -> assertThat(names).contains("sha256sum").hasSizeLessThanOrEqualTo(50));
+            assertThat(programs.getLast()).hasSizeLessThanOrEqualTo(25);
+          });
+    }
+  }
+
   @Test
   @Order(2)
   void podsReachEachOtherAndAServiceByItsName() {

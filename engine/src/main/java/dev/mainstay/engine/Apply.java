@@ -123,7 +123,7 @@ public final class Apply<A> {
   private StepResult runAfter(Step<A> step, Map<String, CompletableFuture<StepResult>> before) {
     for (Map.Entry<String, CompletableFuture<StepResult>> earlier : before.entrySet()) {
       if (!earlier.getValue().join().isDone()) {
-        return ended(step, skipped("depends on " + earlier.getKey()));
+        return ended(step, StepResult.skipped("depends on " + earlier.getKey()));
       }
     }
     window.acquireUninterruptibly();
@@ -132,7 +132,7 @@ public final class Apply<A> {
         return ended(step, forbidden(unheard.get()));
       }
       if (stop.isRequested()) {
-        return ended(step, skipped("the run was interrupted before this step started"));
+        return ended(step, StepResult.skipped("the run was interrupted before this step started"));
       }
       long start = nanoTime.getAsLong();
       try {
@@ -150,39 +150,16 @@ public final class Apply<A> {
         return ended(
             step,
             new StepResult(changed ? Outcome.CHANGED : Outcome.UNCHANGED, "", elapsed(start)));
-      } catch (Failure failure) {
-        return ended(step, failed(failure, start));
-      } catch (RuntimeException bug) {
-        return ended(
-            step,
-            failed(
-                new Failure.Failed(
-                    GeneralError.INTERNAL_ERROR,
-                    "Mainstay failed unexpectedly: " + bug,
-                    "Please report this bug."),
-                start));
-      } catch (InterruptedException interrupted) {
-        return ended(
-            step,
-            failed(
-                new Failure.Failed(GeneralError.INTERRUPTED, "the step was interrupted", ""),
-                start));
+      } catch (RuntimeException | InterruptedException failed) {
+        return ended(step, StepResult.failed(StepResult.failureOf(failed), elapsed(start)));
       }
     } finally {
       window.release();
     }
   }
 
-  private StepResult failed(Failure failure, long start) {
-    return new StepResult(Outcome.FAILED, failure.text(), elapsed(start), Optional.of(failure));
-  }
-
   private Duration elapsed(long start) {
     return Duration.ofNanos(nanoTime.getAsLong() - start);
-  }
-
-  private static StepResult skipped(String why) {
-    return new StepResult(Outcome.SKIPPED, why, Duration.ZERO);
   }
 
   private static StepResult forbidden(Failure why) {

@@ -1,15 +1,10 @@
 package dev.mainstay.engine;
 
-import java.util.Locale;
+import dev.mainstay.model.Worded;
 
 /** What a step may make unavailable while it runs. */
-public enum Disruption {
+public enum Disruption implements Worded {
   NONE,
   NODE,
-  CONTROL_PLANE;
-
-  /** {@code none}, {@code node} or {@code control-plane}. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
+  CONTROL_PLANE
 }

@@ -2,7 +2,10 @@ package dev.mainstay.engine;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
@@ -14,7 +17,7 @@ import java.util.concurrent.Semaphore;
 /** Applies a task to many items in parallel, on virtual threads. */
 public final class FanOut {
   /** How many hosts are worked on in parallel, unless a task needs another limit. */
-  static final int WINDOW = 64;
+  public static final int WINDOW = 64;
 
   private FanOut() {}
 
@@ -78,5 +81,14 @@ public final class FanOut {
   public static <T, R> List<R> present(Collection<T> items, Task<T, Optional<R>> task)
       throws InterruptedException {
     return map(items, task).stream().flatMap(Optional::stream).toList();
+  }
+
+  /** Runs like {@link #map}, and returns the result of each item, in the order of the items. */
+  public static <T, R> Map<T, R> byItem(Collection<T> items, int window, Task<T, R> task)
+      throws InterruptedException {
+    Iterator<R> results = map(items, window, task).iterator();
+    Map<T, R> byItem = new LinkedHashMap<>();
+    items.forEach(item -> byItem.put(item, results.next()));
+    return byItem;
   }
 }

@@ -21,17 +21,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /** The journals of one cluster on the control machine, with one directory per run. */
-public final class Runs {
+public record Runs(Path folder) {
   static final String JOURNAL = "journal.jsonl";
   private static final DateTimeFormatter ID =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
   private static final ObjectMapper JSON = new ObjectMapper();
-
-  private final Path folder;
-
-  public Runs(Path folder) {
-    this.folder = folder;
-  }
 
   /**
    * A run as recorded in its journal.

@@ -1,9 +1,10 @@
 package dev.mainstay.engine;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.Worded;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -22,17 +23,34 @@ public record StepResult(
     this(outcome, detail, elapsed, Optional.empty());
   }
 
+  /** The failure of a step that has thrown {@code exception}. */
+  public static Failure failureOf(Exception exception) {
+    return switch (exception) {
+      case Failure failure -> failure;
+      case InterruptedException _ ->
+          new Failure.Failed(GeneralError.INTERRUPTED, "the step was interrupted", "");
+      default ->
+          new Failure.Failed(
+              GeneralError.INTERNAL_ERROR,
+              "Mainstay failed unexpectedly: " + exception,
+              "Please report this bug.");
+    };
+  }
+
+  public static StepResult failed(Failure failure, Duration elapsed) {
+    return new StepResult(Outcome.FAILED, failure.text(), elapsed, Optional.of(failure));
+  }
+
+  public static StepResult skipped(String why) {
+    return new StepResult(Outcome.SKIPPED, why, Duration.ZERO);
+  }
+
   /** The possible outcomes of a step. */
-  public enum Outcome {
+  public enum Outcome implements Worded {
     CHANGED,
     UNCHANGED,
     SKIPPED,
-    FAILED;
-
-    /** The constant in lower case, as in the JSON. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    FAILED
   }
 
   /** The {@link #detail}, in which suggested commands are still values. */

@@ -27,10 +27,6 @@ public sealed interface AddonSource {
    */
   record BuiltIn(BuiltInAddon addon, List<AddressRange> addresses, IngressSpec ingress)
       implements AddonSource {
-    /** Without the settings of the ingress. */
-    public BuiltIn(BuiltInAddon addon, List<AddressRange> addresses) {
-      this(addon, addresses, IngressSpec.NONE);
-    }
 
     public BuiltIn {
       addresses = List.copyOf(addresses);

@@ -44,19 +44,6 @@ public record AddonSpec(
     ignoreFields = Collections.unmodifiableMap(new TreeMap<>(ignoreFields));
   }
 
-  /** With server-side apply, and without ignored fields. */
-  public AddonSpec(
-      String name,
-      String namespace,
-      AddonSource source,
-      ChartValues values,
-      List<ImageSource> images,
-      boolean isAwaited,
-      Duration timeout,
-      boolean ignoreDrift) {
-    this(name, namespace, source, values, images, isAwaited, timeout, ignoreDrift, Map.of(), true);
-  }
-
   /** The paths of the ignored fields of one object. */
   public Set<String> ignoredFields(String kind, String objectName) {
     return Stream.of(kind, kind + "/" + objectName)
@@ -67,7 +54,16 @@ public record AddonSpec(
   /** An add-on with the default of every other key. */
   public static AddonSpec of(String name, String namespace, AddonSource source) {
     return new AddonSpec(
-        name, namespace, source, ChartValues.NONE, List.of(), true, DEFAULT_TIMEOUT, false);
+        name,
+        namespace,
+        source,
+        ChartValues.NONE,
+        List.of(),
+        true,
+        DEFAULT_TIMEOUT,
+        false,
+        Map.of(),
+        true);
   }
 
   /** Empty for the user's own add-ons. */

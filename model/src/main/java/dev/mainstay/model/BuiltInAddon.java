@@ -1,11 +1,9 @@
 package dev.mainstay.model;
 
-import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The add-ons that are part of Mainstay. */
-public enum BuiltInAddon {
+public enum BuiltInAddon implements Worded {
   METRICS_SERVER("kube-system"),
   LOCAL_STORAGE("local-path-storage"),
   LOAD_BALANCER("metallb-system"),
@@ -17,16 +15,11 @@ public enum BuiltInAddon {
     this.namespace = namespace;
   }
 
-  /** Its name in the cluster file, such as {@code local-storage}. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
   public String namespace() {
     return namespace;
   }
 
   public static Optional<BuiltInAddon> named(String word) {
-    return Stream.of(values()).filter(addon -> addon.word().equals(word)).findFirst();
+    return Worded.find(values(), word);
   }
 }

@@ -2,7 +2,6 @@ package dev.mainstay.model;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Settings for the certificates that kubeadm issues.
@@ -15,34 +14,23 @@ import java.util.Locale;
 public record CertificateSpec(
     Duration validity, Duration caValidity, List<String> certSANs, Renewal renewal) {
   /** Who renews certificates. */
-  public enum Renewal {
+  public enum Renewal implements Worded {
     /** The nodes, by themselves. */
     AUTOMATIC,
     /** Only a command on the control machine. */
-    MANUAL;
-
-    /** The constant in lower case, as in the cluster file. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    MANUAL
   }
 
   /** kubeadm's own: a year, and ten years. */
   public static final CertificateSpec DEFAULT =
-      new CertificateSpec(Duration.ofDays(365), Duration.ofDays(3650));
+      new CertificateSpec(
+          Duration.ofDays(365),
+          Duration.ofDays(3650),
+          List.of(),
+          CertificateSpec.Renewal.AUTOMATIC);
 
   public CertificateSpec {
     certSANs = List.copyOf(certSANs);
-  }
-
-  /** Certificates for the cluster's own names alone. */
-  public CertificateSpec(Duration validity, Duration caValidity) {
-    this(validity, caValidity, List.of());
-  }
-
-  /** Certificates that are renewed automatically. */
-  public CertificateSpec(Duration validity, Duration caValidity, List<String> certSANs) {
-    this(validity, caValidity, certSANs, Renewal.AUTOMATIC);
   }
 
   /**

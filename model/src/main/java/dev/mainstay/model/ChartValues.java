@@ -24,11 +24,6 @@ public record ChartValues(List<Path> files, String inline, Map<String, SecretSou
     files = List.copyOf(files);
   }
 
-  /** With at most one values file. */
-  public ChartValues(Optional<Path> file, String inline, Map<String, SecretSource> secrets) {
-    this(file.stream().toList(), inline, secrets);
-  }
-
   /** The first values file. */
   public Optional<Path> file() {
     return files.stream().findFirst();

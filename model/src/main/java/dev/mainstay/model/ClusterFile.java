@@ -45,7 +45,7 @@ public final class ClusterFile {
 
   /** The same for a file whose paths and secrets are resolved by {@code references}. */
   public static Decoded read(Path file, References references, NameResolver resolver) {
-    return decoded(ClusterReader.read(file, references, resolver, true));
+    return ClusterReader.read(file, references, resolver, true);
   }
 
   /**
@@ -58,12 +58,12 @@ public final class ClusterFile {
 
   /** The same for a file whose paths and secrets are resolved by {@code references}. */
   public static Decoded validate(Path file, References references, NameResolver resolver) {
-    return decoded(ClusterReader.read(file, references, resolver, false));
+    return ClusterReader.read(file, references, resolver, false);
   }
 
   /** Reads {@code text} as the content of {@code file}. Files that it refers to are not checked. */
   public static Decoded decode(String text, Path file, Path home) {
-    return decoded(ClusterReader.decode(text, file, home));
+    return ClusterReader.decode(text, file, home);
   }
 
   /**
@@ -73,9 +73,5 @@ public final class ClusterFile {
    */
   public static Optional<ClusterSpec> decodeStored(String text, Path file, Path home) {
     return ClusterReader.decodeStored(text, file, home);
-  }
-
-  private static Decoded decoded(ClusterReader.Result result) {
-    return new Decoded(result.spec(), result.problems());
   }
 }

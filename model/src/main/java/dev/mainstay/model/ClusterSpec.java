@@ -65,102 +65,6 @@ public record ClusterSpec(
     }
   }
 
-  /** For programs that were written before {@link #features} existed. */
-  public ClusterSpec(
-      ClusterName name,
-      Domain domain,
-      KubernetesVersion kubernetes,
-      List<NodeSpec> nodes,
-      NetworkSpec network,
-      ComponentSettings settings,
-      CertificateSpec certificates,
-      EtcdBackupSpec etcdBackup,
-      UpgradeSpec upgrade,
-      DeliverySpec delivery,
-      SecuritySpec security,
-      List<AddonSpec> addons,
-      HostSpec host,
-      Map<String, PoolSpec> pools,
-      EndpointSpec endpoints,
-      CloudProvider cloudProvider,
-      NodeNaming nodeNames,
-      Optional<String> adopt) {
-    this(
-        name,
-        domain,
-        kubernetes,
-        nodes,
-        network,
-        settings,
-        certificates,
-        etcdBackup,
-        upgrade,
-        delivery,
-        security,
-        addons,
-        host,
-        pools,
-        endpoints,
-        nodeNames,
-        adopt,
-        cloudProvider == CloudProvider.NONE ? Map.of() : Map.of(CloudProvider.KEY, cloudProvider));
-  }
-
-  /** With the defaults of all other keys. */
-  public ClusterSpec(
-      ClusterName name,
-      Domain domain,
-      KubernetesVersion kubernetes,
-      List<NodeSpec> nodes,
-      NetworkSpec network,
-      ComponentSettings settings,
-      CertificateSpec certificates,
-      EtcdBackupSpec etcdBackup,
-      UpgradeSpec upgrade,
-      DeliverySpec delivery) {
-    this(
-        name,
-        domain,
-        kubernetes,
-        nodes,
-        network,
-        settings,
-        certificates,
-        etcdBackup,
-        upgrade,
-        delivery,
-        SecuritySpec.DEFAULT,
-        List.of(),
-        HostSpec.NONE,
-        Map.of(),
-        EndpointSpec.NONE,
-        CloudProvider.NONE,
-        NodeNaming.FULL,
-        Optional.empty());
-  }
-
-  /** With the defaults for backups of etcd, upgrades and delivery. */
-  public ClusterSpec(
-      ClusterName name,
-      Domain domain,
-      KubernetesVersion kubernetes,
-      List<NodeSpec> nodes,
-      NetworkSpec network,
-      ComponentSettings settings,
-      CertificateSpec certificates) {
-    this(
-        name,
-        domain,
-        kubernetes,
-        nodes,
-        network,
-        settings,
-        certificates,
-        EtcdBackupSpec.DEFAULT,
-        UpgradeSpec.DEFAULT,
-        DeliverySpec.DEFAULT);
-  }
-
   /** The value of a feature's key, or its default. */
   @SuppressWarnings("unchecked") // The setting's own reader has produced the value.
   public <T> T get(Setting<T> setting) {
@@ -173,22 +77,31 @@ public record ClusterSpec(
 
   /** The same cluster with {@code version}. */
   public ClusterSpec with(KubernetesVersion version) {
-    return copy(nodes, version, settings, security, addons, endpoints, features);
+    return copy(nodes, version, network, settings, security, addons, pools, endpoints, features);
   }
 
   /** The same with other settings of components. */
   public ClusterSpec with(ComponentSettings others) {
-    return copy(nodes, kubernetes, others, security, addons, endpoints, features);
+    return copy(nodes, kubernetes, network, others, security, addons, pools, endpoints, features);
   }
 
   /** The same cluster with other security settings. */
   public ClusterSpec with(SecuritySpec other) {
-    return copy(nodes, kubernetes, settings, other, addons, endpoints, features);
+    return copy(nodes, kubernetes, network, settings, other, addons, pools, endpoints, features);
   }
 
   /** The same cluster without the entries of {@code addons}, and without the API addresses. */
   public ClusterSpec withoutAddons() {
-    return copy(nodes, kubernetes, settings, security, List.of(), EndpointSpec.NONE, features);
+    return copy(
+        nodes,
+        kubernetes,
+        network,
+        settings,
+        security,
+        List.of(),
+        pools,
+        EndpointSpec.NONE,
+        features);
   }
 
   /** The same cluster with another value of a feature's key. */
@@ -196,7 +109,7 @@ public record ClusterSpec(
     Map<String, Object> values = new HashMap<>(features);
     values.put(setting.name(), value);
     values.remove(setting.name(), setting.absent());
-    return copy(nodes, kubernetes, settings, security, addons, endpoints, values);
+    return copy(nodes, kubernetes, network, settings, security, addons, pools, endpoints, values);
   }
 
   /** The machines that may replace a node, in file order. Their role has no meaning. */
@@ -232,60 +145,28 @@ public record ClusterSpec(
 
   /** The same cluster with other nodes. */
   public ClusterSpec withNodes(List<NodeSpec> others) {
-    return copy(others, kubernetes, settings, security, addons, endpoints, features);
+    return copy(
+        others, kubernetes, network, settings, security, addons, pools, endpoints, features);
   }
 
   /** The same with other pools. */
   public ClusterSpec withPools(Map<String, PoolSpec> others) {
-    return new ClusterSpec(
-        name,
-        domain,
-        kubernetes,
-        nodes,
-        network,
-        settings,
-        certificates,
-        etcdBackup,
-        upgrade,
-        delivery,
-        security,
-        addons,
-        host,
-        others,
-        endpoints,
-        nodeNames,
-        adopt,
-        features);
+    return copy(
+        nodes, kubernetes, network, settings, security, addons, others, endpoints, features);
   }
 
   ClusterSpec withNetwork(NetworkSpec other) {
-    return new ClusterSpec(
-        name,
-        domain,
-        kubernetes,
-        nodes,
-        other,
-        settings,
-        certificates,
-        etcdBackup,
-        upgrade,
-        delivery,
-        security,
-        addons,
-        host,
-        pools,
-        endpoints,
-        nodeNames,
-        adopt,
-        features);
+    return copy(nodes, kubernetes, other, settings, security, addons, pools, endpoints, features);
   }
 
   private ClusterSpec copy(
       List<NodeSpec> members,
       KubernetesVersion version,
+      NetworkSpec networks,
       ComponentSettings components,
       SecuritySpec secured,
       List<AddonSpec> installed,
+      Map<String, PoolSpec> nodePools,
       EndpointSpec addresses,
       Map<String, Object> values) {
     return new ClusterSpec(
@@ -293,7 +174,7 @@ public record ClusterSpec(
         domain,
         version,
         members,
-        network,
+        networks,
         components,
         certificates,
         etcdBackup,
@@ -302,7 +183,7 @@ public record ClusterSpec(
         secured,
         installed,
         host,
-        pools,
+        nodePools,
         addresses,
         nodeNames,
         adopt,
@@ -394,17 +275,6 @@ public record ClusterSpec(
    */
   public DnsName dnsName(NodeSpec node) {
     return new DnsName(node.name() + nodeNames.suffix(domain));
-  }
-
-  /**
-   * The node's DNS name, which is also its Kubernetes name.
-   *
-   * @deprecated use {@link #kubernetesName} or {@link #dnsName}
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // the caller has to choose between two replacements
-  public String fullName(NodeSpec node) {
-    return dnsName(node).value();
   }
 
   /** The names and addresses that the cluster file adds to the API server certificate. */

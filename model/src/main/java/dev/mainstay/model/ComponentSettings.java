@@ -52,54 +52,19 @@ public record ComponentSettings(
                 Collectors.toUnmodifiableMap(Map.Entry::getKey, its -> Map.copyOf(its.getValue())));
   }
 
-  /** Settings without additions to the static pods. */
-  public ComponentSettings(
-      Map<String, Object> kubelet,
-      Map<String, String> apiServer,
-      Map<String, String> apiServerFiles,
-      Map<String, Object> kubeProxy,
-      ContainerdSettings containerd,
-      Map<String, String> etcd,
-      Map<Controller, Map<String, String>> controllers,
-      List<HostVolume> apiServerVolumes) {
-    this(
-        kubelet,
-        apiServer,
-        apiServerFiles,
-        kubeProxy,
-        containerd,
-        etcd,
-        controllers,
-        apiServerVolumes,
-        Map.of());
-  }
-
-  /** Settings without additional volumes. */
-  public ComponentSettings(
-      Map<String, Object> kubelet,
-      Map<String, String> apiServer,
-      Map<String, String> apiServerFiles,
-      Map<String, Object> kubeProxy,
-      ContainerdSettings containerd,
-      Map<String, String> etcd,
-      Map<Controller, Map<String, String>> controllers) {
-    this(kubelet, apiServer, apiServerFiles, kubeProxy, containerd, etcd, controllers, List.of());
-  }
-
-  /** Settings without flags of etcd and of controllers. */
-  public ComponentSettings(
-      Map<String, Object> kubelet,
-      Map<String, String> apiServer,
-      Map<String, String> apiServerFiles,
-      Map<String, Object> kubeProxy,
-      ContainerdSettings containerd) {
-    this(kubelet, apiServer, apiServerFiles, kubeProxy, containerd, Map.of(), Map.of());
-  }
-
   /** Settings whose flags name no files. */
   public ComponentSettings(
       Map<String, Object> kubelet, Map<String, String> apiServer, ContainerdSettings containerd) {
-    this(kubelet, apiServer, Map.of(), Map.of(), containerd);
+    this(
+        kubelet,
+        apiServer,
+        Map.of(),
+        Map.of(),
+        containerd,
+        Map.of(),
+        Map.of(),
+        List.of(),
+        Map.of());
   }
 
   /** These settings, with the flags, files and fields of {@code defaults} that they do not set. */
@@ -169,20 +134,13 @@ public record ComponentSettings(
       Optional<Proxy> proxy,
       Map<String, RegistrySpec> registries,
       Map<String, RuntimeSpec> runtimes) {
-    public static final ContainerdSettings NONE = new ContainerdSettings(Map.of());
+    public static final ContainerdSettings NONE =
+        new ContainerdSettings(Map.of(), Optional.empty(), Map.of(), Map.of());
 
     public ContainerdSettings {
       registryMirrors = Map.copyOf(registryMirrors);
       registries = Overrides.sorted(registries);
       runtimes = Overrides.sorted(runtimes);
-    }
-
-    public ContainerdSettings(Map<String, List<String>> registryMirrors, Optional<Proxy> proxy) {
-      this(registryMirrors, proxy, Map.of(), Map.of());
-    }
-
-    public ContainerdSettings(Map<String, List<String>> registryMirrors) {
-      this(registryMirrors, Optional.empty());
     }
 
     /**

@@ -1,6 +1,5 @@
 package dev.mainstay.model;
 
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -11,15 +10,11 @@ import java.util.Optional;
  * @param upstream where the control machine downloads the artifacts
  */
 public record DeliverySpec(Mode mode, Optional<String> mirror, UpstreamSpec upstream) {
-  public static final DeliverySpec DEFAULT = new DeliverySpec(Mode.AUTO, Optional.empty());
-
-  /** With Mainstay's pinned versions, from upstream's own servers. */
-  public DeliverySpec(Mode mode, Optional<String> mirror) {
-    this(mode, mirror, UpstreamSpec.DEFAULT);
-  }
+  public static final DeliverySpec DEFAULT =
+      new DeliverySpec(Mode.AUTO, Optional.empty(), UpstreamSpec.DEFAULT);
 
   /** The values of {@code delivery}. */
-  public enum Mode {
+  public enum Mode implements Worded {
     /**
      * From the mirror where that works; else relayed over a slow line and pushed over a fast one.
      */
@@ -31,11 +26,7 @@ public record DeliverySpec(Mode mode, Optional<String> mirror, UpstreamSpec upst
     /** From the mirror alone. */
     PULL,
     /** From upstream or its mirrors where that works, and otherwise relayed or pushed. */
-    UPSTREAM;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    UPSTREAM
   }
 
   /** The mirror, unless the mode leaves it aside. */

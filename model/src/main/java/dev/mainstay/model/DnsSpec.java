@@ -24,21 +24,13 @@ public record DnsSpec(
   /** The zone of all names that no other zone contains. */
   public static final String ROOT = ".";
 
-  public static final DnsSpec DEFAULT = new DnsSpec(Map.of(), OptionalInt.empty(), Map.of());
+  public static final DnsSpec DEFAULT = new DnsSpec(Map.of(), OptionalInt.empty(), Map.of(), true);
 
   public DnsSpec {
     Map<String, List<Nameserver>> zones = new TreeMap<>();
     forward.forEach((zone, servers) -> zones.put(zone, List.copyOf(servers)));
     forward = Collections.unmodifiableMap(zones);
     resources = Collections.unmodifiableMap(new TreeMap<>(resources));
-  }
-
-  /** Settings for kubeadm's CoreDNS. */
-  public DnsSpec(
-      Map<String, List<Nameserver>> forward,
-      OptionalInt replicas,
-      Map<Resource, Quantity> resources) {
-    this(forward, replicas, resources, true);
   }
 
   /** The value that the CoreDNS container gets: that of the cluster file, or else kubeadm's. */

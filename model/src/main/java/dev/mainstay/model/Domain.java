@@ -15,17 +15,10 @@ public record Domain(String value) {
 
   /** Whether {@code value} can be a cluster's domain. */
   public static boolean isValid(String value) {
-    String[] labels = value.split("\\.", -1);
     // Resolvers answer for *.localhost themselves, and read a number as part of an IP address.
-    if (value.matches("localhost|[0-9]+") || value.length() > MAX_LENGTH) {
-      return false;
-    }
-    for (String label : labels) {
-      if (!NodeName.LABEL.matcher(label).matches()) {
-        return false;
-      }
-    }
-    return true;
+    return !value.matches("localhost|[0-9]+")
+        && value.length() <= MAX_LENGTH
+        && HostNames.isDnsName(value);
   }
 
   /**

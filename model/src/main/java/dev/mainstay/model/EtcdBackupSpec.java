@@ -16,7 +16,7 @@ public record EtcdBackupSpec(
     Optional<Duration> every, int keep, List<String> recipients, Optional<BucketSpec> bucket) {
   /** For those who never think of it: a snapshot is small, and each master has a copy. */
   public static final EtcdBackupSpec DEFAULT =
-      new EtcdBackupSpec(Optional.of(Duration.ofDays(1)), 3);
+      new EtcdBackupSpec(Optional.of(Duration.ofDays(1)), 3, List.of(), Optional.empty());
 
   /** More often would be a load of its own. */
   public static final Duration SHORTEST = Duration.ofMinutes(5);
@@ -26,11 +26,6 @@ public record EtcdBackupSpec(
     if (bucket.isPresent() && recipients.isEmpty()) {
       throw new IllegalArgumentException("backups in a bucket must be encrypted");
     }
-  }
-
-  /** Unencrypted backups that stay on the masters. */
-  public EtcdBackupSpec(Optional<Duration> every, int keep) {
-    this(every, keep, List.of(), Optional.empty());
   }
 
   /** The bucket that masters upload to; empty also if scheduled backups are disabled. */

@@ -1,15 +1,12 @@
 package dev.mainstay.model;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Work that could not be done. The message says where, what was tried and what the result was. The
  * advice says what to do next. Each subclass has one documented exit code.
- *
- * <p>The constructors without an {@link ErrorCode} remain for programs that were written against
- * earlier releases.
  */
-@SuppressWarnings("InlineMeSuggester") // model does not depend on Error Prone's annotations
 public sealed class Failure extends RuntimeException implements Reportable {
   private final ErrorCode code;
   private final String host;
@@ -17,6 +14,7 @@ public sealed class Failure extends RuntimeException implements Reportable {
   private final Message remedy;
   private final int exitCode;
   private final boolean retryable;
+  private final List<Problem> problems;
 
   private Failure(
       ErrorCode code,
@@ -24,7 +22,8 @@ public sealed class Failure extends RuntimeException implements Reportable {
       CharSequence what,
       CharSequence advice,
       int exitCode,
-      boolean retryable) {
+      boolean retryable,
+      List<Problem> problems) {
     super(host.isEmpty() ? what.toString() : host + ": " + what);
     this.code = code;
     this.host = host;
@@ -32,6 +31,14 @@ public sealed class Failure extends RuntimeException implements Reportable {
     this.remedy = Message.from(advice);
     this.exitCode = exitCode;
     this.retryable = retryable;
+    this.problems = List.copyOf(problems);
+  }
+
+  /** Throws {@code failure} if there is one. */
+  public static void throwIfPresent(Optional<? extends Failure> failure) {
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
   }
 
   @Override
@@ -75,7 +82,7 @@ public sealed class Failure extends RuntimeException implements Reportable {
 
   /** The problems that this failure reports together; empty if it is a single failure. */
   public List<Problem> problems() {
-    return List.of();
+    return problems;
   }
 
   /** This failure as an error that is listed among other problems. */
@@ -101,45 +108,35 @@ public sealed class Failure extends RuntimeException implements Reportable {
 
     /** A failure on one host. */
     public Failed(ErrorCode code, String host, CharSequence what, CharSequence advice) {
-      super(code, host, what, advice, 1, false);
+      super(code, host, what, advice, 1, false, List.of());
     }
 
     private Failed(Failed original) {
       super(
-          original.code(), original.host(), ((Failure) original).what, original.remedy(), 1, true);
+          original.code(),
+          original.host(),
+          ((Failure) original).what,
+          original.remedy(),
+          1,
+          true,
+          List.of());
     }
 
     /** The same failure of an attempt that has changed nothing, so it is safe to repeat. */
     public Failed asRetryable() {
       return new Failed(this);
     }
-
-    @Deprecated
-    public Failed(String message, String advice) {
-      this(GeneralError.UNSPECIFIED, message, advice);
-    }
-
-    @Deprecated
-    public Failed(String host, String what, String advice) {
-      this(GeneralError.UNSPECIFIED, host, what, advice);
-    }
   }
 
   /** The command line is invalid; exit code 2. */
   public static final class Usage extends Failure {
     public Usage(ErrorCode code, CharSequence message, CharSequence advice) {
-      super(code, "", message, advice, 2, false);
-    }
-
-    @Deprecated
-    public Usage(String message, String advice) {
-      this(GeneralError.UNSPECIFIED, message, advice);
+      super(code, "", message, advice, 2, false, List.of());
     }
   }
 
   /** The cluster file has errors; exit code 3. */
   public static final class InvalidFile extends Failure {
-    private final List<Problem> problems;
 
     public InvalidFile(ErrorCode code, CharSequence message, CharSequence advice) {
       this(code, message, advice, List.of());
@@ -148,18 +145,7 @@ public sealed class Failure extends RuntimeException implements Reportable {
     /** A failure whose message lists {@code problems}. */
     public InvalidFile(
         ErrorCode code, CharSequence message, CharSequence advice, List<Problem> problems) {
-      super(code, "", message, advice, 3, false);
-      this.problems = List.copyOf(problems);
-    }
-
-    @Override
-    public List<Problem> problems() {
-      return problems;
-    }
-
-    @Deprecated
-    public InvalidFile(String message, String advice) {
-      this(GeneralError.UNSPECIFIED, message, advice);
+      super(code, "", message, advice, 3, false, problems);
     }
   }
 
@@ -178,16 +164,6 @@ public sealed class Failure extends RuntimeException implements Reportable {
       this(code, host, what, advice, retryable, false);
     }
 
-    @Deprecated
-    public Unreachable(String message, String advice, boolean retryable) {
-      this(GeneralError.UNSPECIFIED, message, advice, retryable);
-    }
-
-    @Deprecated
-    public Unreachable(String host, String what, String advice, boolean retryable) {
-      this(GeneralError.UNSPECIFIED, host, what, advice, retryable);
-    }
-
     private Unreachable(
         ErrorCode code,
         String host,
@@ -195,7 +171,7 @@ public sealed class Failure extends RuntimeException implements Reportable {
         CharSequence advice,
         boolean retryable,
         boolean isOtherMachine) {
-      super(code, host, what, advice, 4, retryable);
+      super(code, host, what, advice, 4, retryable, List.of());
       this.isOtherMachine = isOtherMachine;
     }
 
@@ -203,11 +179,6 @@ public sealed class Failure extends RuntimeException implements Reportable {
     public static Unreachable provenOther(
         ErrorCode code, String host, CharSequence what, CharSequence advice) {
       return new Unreachable(code, host, what, advice, false, true);
-    }
-
-    @Deprecated
-    public static Unreachable provenOther(String host, String what, String advice) {
-      return provenOther(GeneralError.UNSPECIFIED, host, what, advice);
     }
 
     @Override
@@ -218,7 +189,6 @@ public sealed class Failure extends RuntimeException implements Reportable {
 
   /** A host does not meet the requirements of a node; exit code 5. */
   public static final class PreflightFailed extends Failure {
-    private final List<Problem> problems;
 
     public PreflightFailed(ErrorCode code, CharSequence message, CharSequence advice) {
       this(code, message, advice, List.of());
@@ -227,30 +197,17 @@ public sealed class Failure extends RuntimeException implements Reportable {
     /** A failure whose message lists {@code problems}. */
     public PreflightFailed(
         ErrorCode code, CharSequence message, CharSequence advice, List<Problem> problems) {
-      super(code, "", message, advice, 5, false);
-      this.problems = List.copyOf(problems);
-    }
-
-    @Override
-    public List<Problem> problems() {
-      return problems;
-    }
-
-    @Deprecated
-    public PreflightFailed(String message, String advice) {
-      this(GeneralError.UNSPECIFIED, message, advice);
+      super(code, "", message, advice, 5, false, problems);
     }
   }
 
   /** Refused because quorum or data would be lost; exit code 6. */
   public static final class Refused extends Failure {
-    private final List<Problem> problems;
 
     /** A refusal for several reasons. */
     public Refused(
         ErrorCode code, CharSequence message, CharSequence advice, List<Problem> problems) {
-      super(code, "", message, advice, 6, false);
-      this.problems = List.copyOf(problems);
+      super(code, "", message, advice, 6, false, problems);
     }
 
     public Refused(ErrorCode code, CharSequence message, CharSequence advice) {
@@ -259,30 +216,14 @@ public sealed class Failure extends RuntimeException implements Reportable {
 
     /** A refusal on one host. */
     public Refused(ErrorCode code, String host, CharSequence what, CharSequence advice) {
-      super(code, host, what, advice, 6, false);
-      this.problems = List.of();
-    }
-
-    @Override
-    public List<Problem> problems() {
-      return problems;
-    }
-
-    @Deprecated
-    public Refused(String message, String advice) {
-      this(GeneralError.UNSPECIFIED, message, advice);
+      super(code, host, what, advice, 6, false, List.of());
     }
   }
 
   /** Another run holds the cluster lock; exit code 7. */
   public static final class Locked extends Failure {
     public Locked(ErrorCode code, CharSequence message, CharSequence advice) {
-      super(code, "", message, advice, 7, true);
-    }
-
-    @Deprecated
-    public Locked(String message, String advice) {
-      this(GeneralError.UNSPECIFIED, message, advice);
+      super(code, "", message, advice, 7, true, List.of());
     }
   }
 }

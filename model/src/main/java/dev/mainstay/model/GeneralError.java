@@ -2,8 +2,7 @@ package dev.mainstay.model;
 
 /** Error codes that do not belong to one feature. */
 public enum GeneralError implements ErrorCode {
-  /** A failure that a program using the library created without a code. */
-  UNSPECIFIED,
+
   /** The command line has an unknown command or option, or an invalid value. */
   USAGE,
   /** A file on the control machine cannot be read or written. */

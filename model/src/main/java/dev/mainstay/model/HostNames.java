@@ -1,6 +1,7 @@
 package dev.mainstay.model;
 
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The syntax of host names in the cluster file. */
 public final class HostNames {
@@ -22,14 +23,7 @@ public final class HostNames {
 
   /** Whether {@code text} is a lower-case DNS name of one or more labels (RFC 1123). */
   public static boolean isDnsName(String text) {
-    if (text.length() > MAX_LENGTH) {
-      return false;
-    }
-    for (String label : text.split("\\.", -1)) {
-      if (!NodeName.LABEL.matcher(label).matches()) {
-        return false;
-      }
-    }
-    return true;
+    return text.length() <= MAX_LENGTH
+        && Stream.of(text.split("\\.", -1)).allMatch(NodeName::isValid);
   }
 }

@@ -4,7 +4,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -29,13 +28,9 @@ public record IngressSpec(
   public static final String LEAVING = "mainstay.dev/leaves-ingress";
 
   /** What has the public addresses. */
-  public enum Exposure {
+  public enum Exposure implements Worded {
     NODES,
-    PROVIDER;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    PROVIDER
   }
 
   /**
@@ -58,11 +53,6 @@ public record IngressSpec(
       Map<String, DomainRules> special = new TreeMap<>(rules);
       special.values().removeIf(DomainRules.DEFAULT::equals);
       rules = Collections.unmodifiableMap(special);
-    }
-
-    /** With the default rules for all domains. */
-    public Https(String email, List<String> domains, URI server, Optional<Path> ca) {
-      this(email, domains, server, ca, Map.of());
     }
 
     public DomainRules rulesOf(String domain) {

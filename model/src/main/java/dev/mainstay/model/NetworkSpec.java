@@ -2,7 +2,6 @@ package dev.mainstay.model;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalInt;
 
 /**
@@ -42,38 +41,6 @@ public record NetworkSpec(
     manifests = List.copyOf(manifests);
   }
 
-  /** Networks with VXLAN, kube-proxy and kubeadm's DNS settings, and without NetworkPolicies. */
-  public NetworkSpec(
-      Networks pods,
-      Networks services,
-      String dnsDomain,
-      Plugin plugin,
-      List<Path> manifests,
-      OptionalInt mtu) {
-    this(
-        pods,
-        services,
-        dnsDomain,
-        plugin,
-        manifests,
-        mtu,
-        Backend.VXLAN,
-        false,
-        true,
-        DnsSpec.DEFAULT);
-  }
-
-  /** Networks that use the MTU of the nodes' interfaces. */
-  public NetworkSpec(
-      Networks pods, Networks services, String dnsDomain, Plugin plugin, List<Path> manifests) {
-    this(pods, services, dnsDomain, plugin, manifests, OptionalInt.empty());
-  }
-
-  /** Networks whose services are in cluster.local. */
-  public NetworkSpec(Networks pods, Networks services, Plugin plugin, List<Path> manifests) {
-    this(pods, services, DEFAULT_DNS_DOMAIN, plugin, manifests);
-  }
-
   /** Whether this parameter of the kernel matters for packets of the pods' IP families. */
   public boolean concerns(String parameter) {
     return pods.of(parameter.contains("ipv6") || parameter.contains("ip6")).isPresent();
@@ -105,26 +72,17 @@ public record NetworkSpec(
   }
 
   /** The network plugin that carries traffic between pods. */
-  public enum Plugin {
+  public enum Plugin implements Worded {
     FLANNEL,
     NONE,
-    CILIUM;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    CILIUM
   }
 
   /** How flannel carries traffic between nodes. */
-  public enum Backend {
+  public enum Backend implements Worded {
     /** A UDP tunnel, which works across routers. */
     VXLAN,
     /** Plain routes, which require all nodes to be on one layer 2 network. */
-    HOST_GW;
-
-    /** The name in the cluster file and in flannel's configuration. */
-    public String word() {
-      return this == VXLAN ? "vxlan" : "host-gw";
-    }
+    HOST_GW
   }
 }

@@ -1,18 +1,11 @@
 package dev.mainstay.model;
 
-import java.util.Locale;
-
 /** How the Node objects and etcd members of a cluster are named. */
-public enum NodeNaming {
+public enum NodeNaming implements Worded {
   /** With the cluster's domain: {@code m1.demo.internal}. */
   FULL,
   /** Without a domain, as kubeadm names nodes after their hostnames: {@code m1}. */
   SHORT;
-
-  /** The value of {@code nodeNames} in the cluster file. */
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 
   /** What follows the name from the cluster file in the name of a Node. May be empty. */
   public String suffix(Domain domain) {

@@ -23,21 +23,17 @@ public record NodeSpec(
 
   private static final Address UNKNOWN = new Address("0.0.0.0");
 
-  /** With the defaults for automatic replacement. */
-  public NodeSpec(
-      NodeName name,
-      Role role,
-      Address address,
-      SshSpec ssh,
-      NodeMarks marks,
-      Optional<String> pool,
-      NodeSettings settings) {
-    this(name, role, address, ssh, marks, pool, settings, ReplacementSpec.DEFAULT);
-  }
-
   /** A node without a pool and without settings of its own. */
   public NodeSpec(NodeName name, Role role, Address address, SshSpec ssh, NodeMarks marks) {
-    this(name, role, address, ssh, marks, Optional.empty(), NodeSettings.NONE);
+    this(
+        name,
+        role,
+        address,
+        ssh,
+        marks,
+        Optional.empty(),
+        NodeSettings.NONE,
+        ReplacementSpec.DEFAULT);
   }
 
   /** A node of which the file says no labels, annotations or taints. */

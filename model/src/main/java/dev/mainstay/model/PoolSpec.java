@@ -6,12 +6,4 @@ package dev.mainstay.model;
  * @param replace whether a spare may replace its nodes
  */
 public record PoolSpec(
-    NodeMarks marks, NodeSettings settings, boolean replace, MachineSpec machine) {
-  public PoolSpec(NodeMarks marks, NodeSettings settings, boolean replace) {
-    this(marks, settings, replace, MachineSpec.NONE);
-  }
-
-  public PoolSpec(NodeMarks marks, NodeSettings settings) {
-    this(marks, settings, true);
-  }
-}
+    NodeMarks marks, NodeSettings settings, boolean replace, MachineSpec machine) {}

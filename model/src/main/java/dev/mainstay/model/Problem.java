@@ -12,13 +12,9 @@ package dev.mainstay.model;
 public record Problem(Severity severity, ErrorCode code, String where, String what, Message remedy)
     implements Reportable {
   /** Whether the problem stops the work. */
-  public enum Severity {
+  public enum Severity implements Worded {
     ERROR,
-    WARNING;
-
-    public String word() {
-      return this == ERROR ? "error" : "warning";
-    }
+    WARNING
   }
 
   public static Problem error(ErrorCode code, String where, String what, CharSequence advice) {
@@ -27,22 +23,6 @@ public record Problem(Severity severity, ErrorCode code, String where, String wh
 
   public static Problem warning(ErrorCode code, String where, String what, CharSequence advice) {
     return new Problem(Severity.WARNING, code, where, what, Message.from(advice));
-  }
-
-  /** For programs that were written against a release without error codes. */
-  @Deprecated
-  public Problem(Severity severity, String where, String what, String advice) {
-    this(severity, GeneralError.UNSPECIFIED, where, what, Message.from(advice));
-  }
-
-  @Deprecated
-  public static Problem error(String where, String what, String advice) {
-    return error(GeneralError.UNSPECIFIED, where, what, advice);
-  }
-
-  @Deprecated
-  public static Problem warning(String where, String what, String advice) {
-    return warning(GeneralError.UNSPECIFIED, where, what, advice);
   }
 
   /** The remedy as plain text. */

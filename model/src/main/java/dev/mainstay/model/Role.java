@@ -1,12 +1,7 @@
 package dev.mainstay.model;
 
 /** The role of a node. A master is a control plane node. */
-public enum Role {
+public enum Role implements Worded {
   MASTER,
-  WORKER;
-
-  /** {@code master} or {@code worker}. */
-  public String word() {
-    return this == MASTER ? "master" : "worker";
-  }
+  WORKER
 }

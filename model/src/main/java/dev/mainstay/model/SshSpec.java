@@ -57,11 +57,6 @@ public record SshSpec(
       // logins.json of an earlier release does not have the field
       defaults = defaults == null ? Defaults.inferredFrom(user, port) : defaults;
     }
-
-    /** A jump host whose user and port are set explicitly. */
-    public Jump(String address, String user, int port, Optional<Path> key) {
-      this(address, user, port, key, Defaults.NONE);
-    }
   }
 
   public SshSpec {

@@ -28,9 +28,4 @@ public record VolumeBackupSpec(
   public boolean keepsLessThan(VolumeBackupSpec earlier) {
     return keep < earlier.keep || keepDaily < earlier.keepDaily || keepWeekly < earlier.keepWeekly;
   }
-
-  /** Whether these settings end the scheduled backups of {@code earlier}. */
-  public boolean endsScheduleOf(VolumeBackupSpec earlier) {
-    return every.isEmpty() && earlier.every.isPresent();
-  }
 }

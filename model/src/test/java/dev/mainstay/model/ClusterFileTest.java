@@ -379,21 +379,28 @@ final class ClusterFileTest {
                 .spec()
                 .orElseThrow()
                 .certificates())
-        .isEqualTo(new CertificateSpec(Duration.ofMinutes(6), Duration.ofDays(730)));
+        .isEqualTo(
+            new CertificateSpec(
+                Duration.ofMinutes(6),
+                Duration.ofDays(730),
+                List.of(),
+                CertificateSpec.Renewal.AUTOMATIC));
   }
 
   @Test
   void mastersBackUpEtcdUnlessTheFileSaysNever() {
     assertThat(decode(GOOD).spec().orElseThrow().etcdBackup())
-        .isEqualTo(new EtcdBackupSpec(Optional.of(Duration.ofDays(1)), 3));
+        .isEqualTo(
+            new EtcdBackupSpec(Optional.of(Duration.ofDays(1)), 3, List.of(), Optional.empty()));
     assertThat(
             decode(GOOD + "etcd: {backup: {every: 6h, keep: 7}}\n")
                 .spec()
                 .orElseThrow()
                 .etcdBackup())
-        .isEqualTo(new EtcdBackupSpec(Optional.of(Duration.ofHours(6)), 7));
+        .isEqualTo(
+            new EtcdBackupSpec(Optional.of(Duration.ofHours(6)), 7, List.of(), Optional.empty()));
     assertThat(decode(GOOD + "etcd: {backup: {every: never}}\n").spec().orElseThrow().etcdBackup())
-        .isEqualTo(new EtcdBackupSpec(Optional.empty(), 3));
+        .isEqualTo(new EtcdBackupSpec(Optional.empty(), 3, List.of(), Optional.empty()));
   }
 
   @Test

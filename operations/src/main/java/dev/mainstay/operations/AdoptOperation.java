@@ -1,7 +1,7 @@
 package dev.mainstay.operations;
 
-import dev.mainstay.cluster.adoption.AdoptionReport;
-import dev.mainstay.cluster.adoption.DiscoverCluster;
+import dev.mainstay.features.adoption.AdoptionReport;
+import dev.mainstay.features.adoption.DiscoverCluster;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.ClusterSpec;

@@ -3,15 +3,16 @@ package dev.mainstay.operations;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.CheckHosts;
-import dev.mainstay.cluster.servers.ProviderTypes;
-import dev.mainstay.cluster.servers.ServerError;
+import dev.mainstay.features.servers.ProviderTypes;
+import dev.mainstay.features.servers.ServerError;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.operations.run.ManagedCluster;
-import dev.mainstay.operations.servers.ProvidedApply;
+import dev.mainstay.operations.servers.ProvidedCluster;
+import dev.mainstay.operations.servers.ServerRounds;
 import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,10 +63,9 @@ public final class CheckOperation {
     }
     ManagedCluster managed = cluster.apply(file.spec().orElseThrow());
     List<Problem> problems = new ArrayList<>(result.problems());
-    Optional<ProvidedApply> provided =
-        new ApplyOperation(managed, ApplyRequest.PLAIN).withProvider();
+    Optional<ProvidedCluster> provided = ProvidedCluster.of(managed);
     if (provided.isPresent()) {
-      provided.get().check().ifPresent(problems::add);
+      ServerRounds.check(provided.get()).ifPresent(problems::add);
     }
     if (managed.spec().nodes().stream().allMatch(NodeSpec::hasMachine)) {
       try (Hosts hosts = managed.connect()) {

@@ -28,19 +28,11 @@ import java.util.stream.Stream;
  * kubeconfig. The kubeconfig contains a private key, so it is removed afterwards. If the process is
  * killed, the next connection removes it.
  */
-public final class ConnectOperation {
+public record ConnectOperation(ManagedCluster cluster, Request request) {
   private static final String KUBECONFIG = ".yaml";
 
   /** The suffix of a file that records where a kubeconfig was merged. */
   private static final String MERGED = ".merged";
-
-  private final ManagedCluster cluster;
-  private final Request request;
-
-  public ConnectOperation(ManagedCluster cluster, Request request) {
-    this.cluster = cluster;
-    this.request = request;
-  }
 
   /**
    * What to connect.

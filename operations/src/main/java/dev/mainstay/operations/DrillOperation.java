@@ -1,15 +1,15 @@
 package dev.mainstay.operations;
 
-import dev.mainstay.cluster.drill.Drill;
-import dev.mainstay.cluster.drill.DrillReport;
-import dev.mainstay.cluster.drill.Fault;
-import dev.mainstay.cluster.drill.PlanDrill;
-import dev.mainstay.cluster.drill.RunDrill;
-import dev.mainstay.cluster.drill.nodedown.NodeDownDrill;
-import dev.mainstay.cluster.drill.nodedown.NodeDownPlan;
-import dev.mainstay.cluster.drill.nodedown.NodeDownReport;
 import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.features.drill.Drill;
+import dev.mainstay.features.drill.DrillReport;
+import dev.mainstay.features.drill.Fault;
+import dev.mainstay.features.drill.PlanDrill;
+import dev.mainstay.features.drill.RunDrill;
+import dev.mainstay.features.drill.nodedown.NodeDownDrill;
+import dev.mainstay.features.drill.nodedown.NodeDownPlan;
+import dev.mainstay.features.drill.nodedown.NodeDownReport;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -21,12 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Injects a fault into a healthy cluster, reverts it, and measures the effect on every node. */
-public final class DrillOperation {
-  private final ManagedCluster cluster;
-
-  public DrillOperation(ManagedCluster cluster) {
-    this.cluster = cluster;
-  }
+public record DrillOperation(ManagedCluster cluster) {
 
   /**
    * Chooses the targets and checks that the cluster can tolerate the fault. It changes nothing.

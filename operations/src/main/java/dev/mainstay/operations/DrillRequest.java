@@ -2,17 +2,19 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.drill.Drill;
-import dev.mainstay.cluster.drill.Fault;
-import dev.mainstay.cluster.drill.nodedown.NodeDownPlan;
+import dev.mainstay.features.drill.Drill;
+import dev.mainstay.features.drill.Fault;
+import dev.mainstay.features.drill.nodedown.NodeDownPlan;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Spelling;
+import dev.mainstay.model.Worded;
 import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
+import dev.mainstay.operations.apply.NodeOptions;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -115,9 +117,7 @@ public record DrillRequest(Fault fault, Optional<NodeName> target, Duration dura
     if (word.equals(Drill.ALL_MASTERS_IN_TURN)) {
       return Fault.MASTER_DOWN;
     }
-    return Stream.of(Fault.values())
-        .filter(one -> one.word().equals(word))
-        .findFirst()
+    return Worded.find(Fault.values(), word)
         .orElseThrow(() ->
             usage(
                 "there is no fault \"" + word + "\"",

@@ -48,9 +48,7 @@ public final class FenceOperation extends SinglePlanOperation {
             Message.from(
                 node.name() + " is fenced. Its stateful pods can now start on other nodes."),
             mainstay("fence " + node.name()));
-    return PreparedPlan.of(
-        new Proposal(
-            cluster.spec(), plan, List.of(), List.of(), List.of(), Optional.of(danger), wording),
-        (listeners, stop) -> fence.run(plan, listeners, stop));
+    return PreparedPlan.running(
+        new Proposal(cluster.spec(), plan, List.of(), Optional.of(danger), wording), fence::runner);
   }
 }

@@ -12,20 +12,16 @@ import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.ResourceText;
 import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.file.ClusterFileText;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.operations.servers.ProviderTemplate;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 
 /**
@@ -69,12 +65,7 @@ public final class InitOperation {
   }
 
   public void writeTemplate() {
-    try (InputStream template =
-        Objects.requireNonNull(InitOperation.class.getResourceAsStream("cluster.yaml"))) {
-      target.write(new String(template.readAllBytes(), StandardCharsets.UTF_8));
-    } catch (IOException broken) {
-      throw new UncheckedIOException("cannot read the template", broken);
-    }
+    target.write(ResourceText.of(InitOperation.class, "cluster.yaml"));
   }
 
   /**

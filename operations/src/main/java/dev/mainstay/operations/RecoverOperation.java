@@ -2,9 +2,11 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.changes.RunOptions;
 import dev.mainstay.cluster.etcd.restore.RecoverEtcd;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.operations.apply.NodeOptions;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PreparedPlan;
 import dev.mainstay.operations.run.Proposal;
@@ -38,15 +40,13 @@ public final class RecoverOperation extends SinglePlanOperation {
         new Proposal(
             cluster.spec(),
             planned.plan(),
-            List.of(),
-            List.of(),
             notes,
             Optional.of(
                 "This rebuilds etcd of cluster " + cluster.spec().name() + " from one member."),
             new Proposal.Wording(
                 nextSteps(cluster, planned),
-                mainstay("etcd recover" + NodeOptions.text("--lost", lost))));
-    return PreparedPlan.of(proposal, (listeners, stop) -> recover.run(planned, listeners, stop));
+                mainstay("etcd recover" + RunOptions.options("--lost", lost))));
+    return PreparedPlan.running(proposal, stop -> recover.runner(planned, stop));
   }
 
   private static Message nextSteps(ManagedCluster cluster, RecoverEtcd.Recovery planned) {

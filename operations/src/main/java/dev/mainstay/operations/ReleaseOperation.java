@@ -2,11 +2,11 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.adoption.release.ReleaseCluster;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.network.wireguard.StopEncrypting;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
+import dev.mainstay.features.adoption.release.ReleaseCluster;
 import dev.mainstay.model.Message;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PreparedPlan;
@@ -55,7 +55,7 @@ public final class ReleaseOperation extends SinglePlanOperation {
                     ? " Its pods then send their traffic between nodes in clear text."
                     : ""));
     return PreparedPlan.of(
-        new Proposal(cluster.spec(), plan, List.of(), List.of(), List.of(), danger, wording),
+        new Proposal(cluster.spec(), plan, List.of(), danger, wording),
         (listeners, stop) -> release.run(plan, listeners, stop));
   }
 }

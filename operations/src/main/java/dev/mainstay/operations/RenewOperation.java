@@ -53,8 +53,8 @@ public final class RenewOperation extends SinglePlanOperation {
                     + (all
                         ? " --all"
                         : within.map(time -> " --within " + GoDuration.text(time)).orElse(""))));
-    return PreparedPlan.of(
+    return PreparedPlan.running(
         new Proposal(cluster.spec(), renewal.plan(), renewal.unreachable(), wording),
-        (listeners, stop) -> renew.run(renewal, listeners, stop));
+        stop -> renew.runner(renewal, stop));
   }
 }

@@ -51,7 +51,7 @@ public final class ResetOperation extends SinglePlanOperation {
             List.of(),
             Optional.of(danger(cluster.spec())),
             wording);
-    return PreparedPlan.of(proposal, (listeners, stop) -> reset.run(planned, listeners, stop));
+    return PreparedPlan.running(proposal, reset::runner);
   }
 
   @Override

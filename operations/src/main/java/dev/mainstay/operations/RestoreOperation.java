@@ -3,13 +3,15 @@ package dev.mainstay.operations;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.ApplyChanges;
+import dev.mainstay.cluster.changes.ApplyContext;
 import dev.mainstay.cluster.changes.Changes;
-import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.changes.RunOptions;
 import dev.mainstay.cluster.etcd.BackupSource;
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.etcd.restore.MastersLeft;
 import dev.mainstay.cluster.etcd.restore.RestoreEtcd;
-import dev.mainstay.cluster.servers.ServersFeature;
+import dev.mainstay.cluster.gate.Consent;
+import dev.mainstay.cluster.pipeline.Scope;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.BuiltInAddon;
@@ -18,6 +20,8 @@ import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.SuggestedCommand;
+import dev.mainstay.operations.apply.NodeRound;
+import dev.mainstay.operations.run.ApplyLoop;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.LockedPlan;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -32,13 +36,13 @@ import dev.mainstay.operations.volumes.VolumeOperation;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Shell;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Restores etcd from a backup. What happens depends on the masters that are left:
@@ -59,8 +63,8 @@ public final class RestoreOperation implements Operation {
    * The add-ons return with the backup. A chart that is unavailable must not keep nodes from
    * joining.
    */
-  private static final ApplyRequest REJOIN =
-      new ApplyRequest(PlanChanges.Wishes.NONE.inspectingAddons(false), Set.of(), List.of());
+  private static final RunOptions REJOIN =
+      RunOptions.NONE.without(Scope.Work.ADDONS).without(Scope.Work.LOAD_BALANCER);
 
   private final ManagedCluster cluster;
   private final String backup;
@@ -85,8 +89,8 @@ public final class RestoreOperation implements Operation {
    */
   public RestoreOperation(
       ManagedCluster cluster, String backup, Optional<Path> identity, Set<NodeName> replaced) {
-    new PlanChanges.Wishes(replaced, Duration.ZERO, Set.of()).ensureKnown(cluster.spec());
-    this.cluster = cluster.with(ServersFeature.usingItsServers(cluster.spec()));
+    RunOptions.NONE.replacing(replaced).requireNodesIn(cluster.spec());
+    this.cluster = cluster.with(cluster.servers().usedBy(cluster.spec()));
     this.backup = backup;
     this.identity = identity;
     this.replaced = Set.copyOf(replaced);
@@ -100,10 +104,14 @@ public final class RestoreOperation implements Operation {
       masters.refuseOtherMachines(cluster.spec());
       return switch (masters.look(cluster.spec())) {
         case SOME -> restore(hosts, source, RunObserver.NONE).proposal();
-        case BEGUN -> new ApplyOperation(cluster, REJOIN).planNodes(false, true).proposal();
+        case BEGUN ->
+            NodeRound.of(cluster, REJOIN).preview(Consent.Level.REVIEWED, false).proposal();
         case NONE -> {
           ClusterBackup from = ClusterBackup.open(source.file(hosts, true), identity);
-          yield rebuild(source, from, ApplyOperation.changes(cluster, hosts, firstMaster(from)));
+          yield rebuild(
+              source,
+              from,
+              cluster.changes(hosts).plan(cluster.spec(), cluster.bundles(), firstMaster(from)));
         }
       };
     }
@@ -124,7 +132,7 @@ public final class RestoreOperation implements Operation {
         // workers that find no API server for minutes lose their pods, so do not wait for an answer
         runner.approveRemainingPlans();
       }
-      new ApplyOperation(cluster, REJOIN).run(runner);
+      new ApplyLoop(runner, "apply").run(NodeRound.of(cluster, REJOIN));
     }
     if (runner.result().exitCode() == 0 && cluster.spec().has(BuiltInAddon.LOCAL_STORAGE)) {
       runner.approveRemainingPlans();
@@ -168,8 +176,9 @@ public final class RestoreOperation implements Operation {
       // the rebuild is an apply, which takes the lock itself
       locked.close();
       ClusterBackup from = ClusterBackup.open(source.file(hosts, true), identity);
-      ApplyChanges.Run run = ApplyOperation.begin(cluster, hosts, firstMaster(from), true);
-      return ApplyOperation.locked(run, rebuild(source, from, run.changes()), Map.of());
+      ApplyChanges.Run run =
+          cluster.changes(hosts).begin(cluster.spec(), cluster.bundles(), firstMaster(from));
+      return LockedPlan.of(run, rebuild(source, from, run.changes()), Map.of());
     }
   }
 
@@ -201,8 +210,6 @@ public final class RestoreOperation implements Operation {
         new Proposal(
                 cluster.spec(),
                 planned.plan(),
-                List.of(),
-                List.of(),
                 notes(source, planned),
                 Optional.of(danger),
                 new Proposal.Wording(success(planned), command(source)))
@@ -224,9 +231,10 @@ public final class RestoreOperation implements Operation {
         (_, _) -> Map.of());
   }
 
-  private static ApplyRequest firstMaster(ClusterBackup from) {
-    return new ApplyRequest(
-        PlanChanges.Wishes.rebuilding(from), Set.of(), List.of("hosts", "masters/init"));
+  private static ApplyContext firstMaster(ClusterBackup from) {
+    return ApplyContext.of(
+        REJOIN.rebuildingFrom(from).onlyPhases(List.of("hosts", "masters/init")),
+        Consent.Level.REVIEWED);
   }
 
   private Proposal rebuild(BackupSource source, ClusterBackup from, Changes changes) {
@@ -237,7 +245,8 @@ public final class RestoreOperation implements Operation {
     return new Proposal(
             changes.spec(),
             changes.plan(),
-            changes.warnings(),
+            Stream.concat(changes.warnings().stream(), cluster.servers().warnings().stream())
+                .toList(),
             List.of(),
             chosen(source),
             Optional.of(danger),
@@ -255,7 +264,7 @@ public final class RestoreOperation implements Operation {
             + " "
             + Shell.word(source.name())
             + identity.map(file -> " --identity " + Shell.word(file.toString())).orElse("")
-            + NodeOptions.text("--replace", replaced));
+            + RunOptions.options("--replace", replaced));
   }
 
   private List<Message> chosen(BackupSource source) {
@@ -320,6 +329,6 @@ public final class RestoreOperation implements Operation {
                 mainstay("apply"))
             : Message.of(
                 "Now run %s to replace the masters that were skipped.",
-                mainstay("apply" + NodeOptions.text("--replace", planned.without()))));
+                mainstay("apply" + RunOptions.options("--replace", planned.without()))));
   }
 }

@@ -42,16 +42,9 @@ public final class RotateCaOperation extends SinglePlanOperation {
     if (hasSteps) {
       notes.add(credentials(rotation));
     }
-    return PreparedPlan.of(
-        new Proposal(
-            cluster.spec(),
-            rotation.plan(),
-            List.of(),
-            List.of(),
-            notes,
-            danger(),
-            wording(cluster.spec())),
-        (listeners, stop) -> rotate.run(rotation, listeners, stop));
+    return PreparedPlan.running(
+        new Proposal(cluster.spec(), rotation.plan(), notes, danger(), wording(cluster.spec())),
+        stop -> rotate.runner(rotation, stop));
   }
 
   /** Only the last stage cannot be undone. */

@@ -39,8 +39,7 @@ public final class RotateKeyOperation extends SinglePlanOperation {
                 mainstay("etcd backup")),
             mainstay(COMMAND));
     return PreparedPlan.of(
-        new Proposal(
-            cluster.spec(), planned.plan(), List.of(), List.of(), notes, Optional.empty(), wording),
+        new Proposal(cluster.spec(), planned.plan(), notes, Optional.empty(), wording),
         (listeners, stop) -> rotate.run(planned, listeners, stop));
   }
 }

@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.engine.Runs;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
+import dev.mainstay.operations.apply.RequestJournal;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import dev.mainstay.operations.run.Owner;
@@ -52,7 +53,7 @@ public final class RunHistory {
                     Message.of("Run %s to see the recorded runs.", mainstay("runs list"))));
   }
 
-  /** The last run, unless it has succeeded. The applies within a replacement are ignored. */
+  /** The last run, unless it has succeeded. The rounds within an outline are ignored. */
   public Optional<Runs.Run> unfinished() {
     return list().reversed().stream()
         .filter(run -> !run.facts().containsKey(PlanRunner.NESTED))
@@ -75,7 +76,7 @@ public final class RunHistory {
     }
     return new ApplyOperation(
         cluster,
-        ApplyRequest.fromJournal(run.facts()).orElseThrow(() -> notAnApply(run)),
+        RequestJournal.read(run.facts()).map(ApplyRequest::new).orElseThrow(() -> notAnApply(run)),
         "resume");
   }
 

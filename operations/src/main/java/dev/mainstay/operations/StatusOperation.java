@@ -1,11 +1,11 @@
 package dev.mainstay.operations;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.certificates.CertificateList;
 import dev.mainstay.cluster.certificates.ListCertificates;
 import dev.mainstay.cluster.etcd.EtcdMembers;
 import dev.mainstay.cluster.etcd.ListMembers;
+import dev.mainstay.cluster.logbook.OutdatedFile;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.spares.InspectSpares;
 import dev.mainstay.cluster.status.ClusterStatus;
@@ -49,7 +49,8 @@ public final class StatusOperation {
 
   public ClusterStatus show() throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
-      return new ShowStatus(hosts, cluster.clock()).show(logIn(hosts), TIMEOUT);
+      return new ShowStatus(hosts, cluster.clock(), cluster.servers().warnings())
+          .show(logIn(hosts), TIMEOUT);
     }
   }
 
@@ -57,7 +58,7 @@ public final class StatusOperation {
   public ClusterStatus watch(Predicate<Sample> wantsMore) throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
       ClusterSpec spec = logIn(hosts);
-      ShowStatus show = new ShowStatus(hosts, cluster.clock());
+      ShowStatus show = new ShowStatus(hosts, cluster.clock(), cluster.servers().warnings());
       try (MeasureEndpoints measure = new MeasureEndpoints(spec, hosts)) {
         // a longer first timeout keeps a slow host from being reported as down and then up again
         AtomicBoolean isFirst = new AtomicBoolean(true);

@@ -2,9 +2,11 @@ package dev.mainstay.operations;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.changes.RunOptions;
 import dev.mainstay.cluster.etcd.restore.UndoEtcd;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.operations.apply.NodeOptions;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PreparedPlan;
 import dev.mainstay.operations.run.Proposal;
@@ -35,10 +37,10 @@ public final class UndoOperation extends SinglePlanOperation {
                 "The masters are running on their previous data. Run %s to check that etcd has"
                     + " quorum.",
                 mainstay("etcd members")),
-            mainstay("etcd undo" + NodeOptions.text("--lost", lost)));
-    return PreparedPlan.of(
+            mainstay("etcd undo" + RunOptions.options("--lost", lost)));
+    return PreparedPlan.running(
         new Proposal(cluster.spec(), planned.plan(), planned.unreachable(), wording),
-        (listeners, stop) -> undo.run(planned, listeners, stop));
+        stop -> undo.runner(planned, stop));
   }
 
   @Override

@@ -17,12 +17,7 @@ import java.util.function.Consumer;
  * Proves with test pods that a cluster works. It takes the cluster lock, so that no drain meets
  * those pods.
  */
-public final class VerifyOperation {
-  private final ManagedCluster cluster;
-
-  public VerifyOperation(ManagedCluster cluster) {
-    this.cluster = cluster;
-  }
+public record VerifyOperation(ManagedCluster cluster) {
 
   /** A request on {@code stop} ends the test with a failure, after its pods are deleted. */
   public Verification run(StopSignal stop, Consumer<String> progress) throws InterruptedException {

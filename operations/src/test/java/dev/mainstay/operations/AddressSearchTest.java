@@ -3,7 +3,7 @@ package dev.mainstay.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.changes.RunOptions;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.autopilot.Change;
@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,9 +42,7 @@ final class AddressSearchTest extends OperationCase {
         found()
             .apply(
                 new ApplyRequest(
-                    new PlanChanges.Wishes(Set.of(), Duration.ofMinutes(1), nodes("w2")),
-                    Set.of(),
-                    List.of()));
+                    RunOptions.NONE.rebooting(nodes("w2")).drainingFor(Duration.ofMinutes(1))));
     apply.plan();
     run(apply, new Approval.Ask(_ -> false));
     assertThat(path).hasContent(OUTDATED);

@@ -8,11 +8,13 @@ import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
+import java.lang.classfile.MethodModel;
 import java.lang.classfile.attribute.ExceptionsAttribute;
 import java.lang.classfile.attribute.SignatureAttribute;
 import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,17 +43,24 @@ final class ApiBaseline {
   private static final Pattern OWN_CLASS = Pattern.compile(PREFIX + "[\\w/$]+");
   private static final Pattern DOCUMENTED = Pattern.compile("`((?:[a-z]+\\.)*[A-Z]\\w+)");
 
-  /** These marker interfaces had no methods, and only routed steps inside Mainstay. */
-  private static final String EXEMPT = "/Action$Of";
+  private static final Pattern CODE = Pattern.compile("`[^`\n]+`");
 
   private ApiBaseline() {}
 
-  /** Describes the classes on the class path. Arguments: docs/library.md, and the file to write. */
+  /**
+   * Describes the classes and members that the manual names. Arguments: docs/library.md, and the
+   * file to write.
+   */
   public static void main(String[] arguments) throws IOException {
-    String page = Files.readString(Path.of(arguments[0]));
+    Path file = Path.of(arguments[0]);
+    String page = Files.readString(file).split("## Internal", 2)[0];
+    String example = Files.readString(file.resolveSibling("examples/ApplyCluster.java"));
+    String code =
+        CODE.matcher(page).results().map(MatchResult::group).collect(Collectors.joining())
+            + example.replaceAll("(?m)^ *(//|/[*]).*", "");
     Deque<String> pending = new ArrayDeque<>();
     DOCUMENTED
-        .matcher(page.substring(0, page.indexOf("## Internal")))
+        .matcher(page + example.replace("import dev.mainstay.", "`"))
         .results()
         .forEach(name ->
             Stream.of("", "operations/", "operations/run/")
@@ -58,20 +68,20 @@ final class ApiBaseline {
     Map<String, String> classes = new TreeMap<>();
     while (!pending.isEmpty()) {
       String name = pending.removeFirst();
-      if (classes.containsKey(name) || name.contains(EXEMPT)) {
+      if (classes.containsKey(name)) {
         continue;
       }
       classFile(name)
           .map(ClassFile.of()::parse)
           .ifPresent(type -> {
-            String text = describe(type);
+            String text = describe(type, code);
             classes.put(name, text);
             OWN_CLASS.matcher(text).results().forEach(used -> pending.add(used.group()));
             type.findAttribute(Attributes.innerClasses()).stream()
                 .flatMap(all -> all.classes().stream())
                 .filter(nested -> isVisible(nested.flagsMask()))
                 .map(nested -> nested.innerClass().asInternalName())
-                .filter(nested -> nested.startsWith(name + "$"))
+                .filter(nested -> nested.startsWith(name + "$") && names(code, simpleName(nested)))
                 .forEach(pending::add);
           });
     }
@@ -90,15 +100,37 @@ final class ApiBaseline {
         && (flags & ClassFile.ACC_SYNTHETIC) == 0;
   }
 
-  private static String describe(ClassModel type) {
+  private static boolean names(String code, String name) {
+    return Pattern.compile("\\b" + Pattern.quote(name) + "\\b").matcher(code).find();
+  }
+
+  private static String simpleName(String type) {
+    return type.replaceFirst(".*[/$]", "");
+  }
+
+  /** A record can gain components, so its constructor counts only if the manual calls it. */
+  private static boolean isNamed(ClassModel type, MethodModel method, String code) {
+    String name = simpleName(type.thisClass().asInternalName());
+    if (!method.methodName().equalsString("<init>")) {
+      return names(code, method.methodName().stringValue())
+          || method.flags().has(AccessFlag.ABSTRACT);
+    }
+    return type.findAttribute(Attributes.record()).isEmpty()
+        ? names(code, name)
+        : Pattern.compile("new [\\w.]*\\b" + name + "[(]").matcher(code).find();
+  }
+
+  private static String describe(ClassModel type, String code) {
     Stream<String> fields =
         type.fields().stream()
-            .filter(field -> isVisible(field.flags().flagsMask()))
+            .filter(field ->
+                isVisible(field.flags().flagsMask())
+                    && names(code, field.fieldName().stringValue()))
             .map(field ->
                 line(field.fieldName(), field.flags(), field.fieldType(), List.of(), field));
     Stream<String> methods =
         type.methods().stream()
-            .filter(method -> isVisible(method.flags().flagsMask()))
+            .filter(method -> isVisible(method.flags().flagsMask()) && isNamed(type, method, code))
             .map(method ->
                 line(
                     method.methodName(),
@@ -125,10 +157,8 @@ final class ApiBaseline {
       List<ClassEntry> classes,
       AttributedElement element) {
     String names =
-        classes.stream()
-            .map(ClassEntry::asInternalName)
-            .filter(one -> !one.contains(EXEMPT))
-            .collect(Collectors.joining(","));
+        classes.stream().map(ClassEntry::asInternalName).collect(Collectors.joining(","));
+
     return String.join(
         " ",
         name,

@@ -1,19 +1,23 @@
 package dev.mainstay.operations;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.changes.ApplyContext;
+import dev.mainstay.cluster.changes.Changes;
+import dev.mainstay.cluster.changes.RunOptions;
 import dev.mainstay.engine.StepResult;
+import dev.mainstay.operations.apply.RequestJournal;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.PlanResult;
+import dev.mainstay.operations.run.Preview;
 import dev.mainstay.operations.run.RunResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +30,7 @@ final class ApplyOperationTest extends OperationCase {
 
   private ApplyOperation apply(String... removable) {
     return new ApplyOperation(
-        cluster(), new ApplyRequest(PlanChanges.Wishes.NONE, nodes(removable), List.of()));
+        cluster(), new ApplyRequest(RunOptions.NONE.removing(nodes(removable))));
   }
 
   @Test
@@ -75,7 +79,7 @@ final class ApplyOperationTest extends OperationCase {
   @Test
   void aDigestApprovesTheRemovalThatItsPlanShows() throws Exception {
     file = WITHOUT_W2;
-    ApplyOperation.PlanWithDiff shown = apply().planWithDiff();
+    Preview shown = apply().planWithDiff();
     assertThat(shown.removed()).containsExactly("w2");
     assertThat(run(apply(), new Approval.Given(shown.proposal().digest())).exitCode()).isZero();
     assertThat(hosts.ran(HostScript.RESET)).containsExactly("w2");
@@ -172,8 +176,7 @@ final class ApplyOperationTest extends OperationCase {
     hosts.missingImage.add("m1");
     assertThat(
             run(new ApplyOperation(
-                    cluster(),
-                    new ApplyRequest(PlanChanges.Wishes.NONE, Set.of(), List.of("hosts"))))
+                    cluster(), new ApplyRequest(RunOptions.NONE.onlyPhases(List.of("hosts")))))
                 .plans())
         .hasSize(1);
     assertThat(hosts.missingImage).isEmpty();
@@ -187,30 +190,37 @@ final class ApplyOperationTest extends OperationCase {
   }
 
   @Test
-  void theJournalKeepsTheRequestAndALaterVersionReplacesNothingAgain() {
-    ApplyRequest request =
-        new ApplyRequest(
-            new PlanChanges.Wishes(nodes("m1"), Duration.ofSeconds(7), nodes("w1", "w2"))
-                .rebooting(true),
-            nodes("w3"),
-            List.of("hosts"));
-    assertThat(ApplyRequest.fromJournal(request.toJournal())).contains(request);
-    assertThat(request.afterReplacements().command())
+  void theJournalKeepsTheRequestAndALaterVersionReplacesNothingAgain() throws Exception {
+    RunOptions request =
+        RunOptions.NONE
+            .replacing(nodes("m1"))
+            .drainingFor(Duration.ofSeconds(7))
+            .rebooting(nodes("w1", "w2"))
+            .rebootingIfRequired(true)
+            .removing(nodes("w3"))
+            .onlyPhases(List.of("hosts"));
+    assertThat(RequestJournal.read(RequestJournal.write(request))).contains(request);
+    assertThat(mainstay(request.after(planOfFirstVersion(), cluster().spec()).arguments()))
         .hasToString(
             "mainstay apply --reboot w1 --reboot w2 --reboot-required --only hosts --drain-timeout"
                 + " 7s");
   }
 
   @Test
-  void theJournalAndLaterPlansKeepOperatingSystemUpdates() {
-    PlanChanges.Wishes none = PlanChanges.Wishes.NONE;
+  void theJournalAndLaterPlansKeepOperatingSystemUpdates() throws Exception {
+    RunOptions none = RunOptions.NONE;
+    Changes firstVersion = planOfFirstVersion();
     Map.of("", none.updatingEveryOs(true), " w1", none.updatingOs(nodes("w1")))
-        .forEach((name, options) -> {
-          ApplyRequest request = new ApplyRequest(options, nodes(), List.of());
-          assertThat(ApplyRequest.fromJournal(request.toJournal())).contains(request);
-          assertThat(request.afterReplacements().command())
+        .forEach((name, request) -> {
+          assertThat(RequestJournal.read(RequestJournal.write(request))).contains(request);
+          assertThat(mainstay(request.after(firstVersion, cluster().spec()).arguments()))
               .hasToString("mainstay apply --update-os" + name);
         });
+  }
+
+  private Changes planOfFirstVersion() throws InterruptedException {
+    setVersion("v1.34.4");
+    return cluster().changes(hosts).plan(cluster().spec(), cluster().bundles(), ApplyContext.PLAIN);
   }
 
   private void setVersion(String tag) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.etcd.ClusterBackups;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.model.Failure;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.PlanResult;

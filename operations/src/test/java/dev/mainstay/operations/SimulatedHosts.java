@@ -3,11 +3,12 @@ package dev.mainstay.operations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeApi;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.Reports;
 import dev.mainstay.cluster.fixture.ScriptOutputs;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -164,7 +165,12 @@ final class SimulatedHosts implements Hosts {
     String stdout =
         switch (script) {
           case OBSERVE_HOST ->
-              (missingImage.contains(name) ? "missing-image " + Fixture.PAUSE + "\n" : "")
+              (missingImage.contains(name)
+                      ? Reports.text("images", "image")
+                          + Reports.text(
+                              "/etc/kubernetes/manifests/kube-apiserver.yaml",
+                              "image: " + Fixture.PAUSE)
+                      : "")
                   + ScriptOutputs.of(machine)
                       .replace("clock 0", "clock " + System.currentTimeMillis());
           case OBSERVE_CLUSTER ->

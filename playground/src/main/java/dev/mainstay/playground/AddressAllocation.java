@@ -7,16 +7,13 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Chooses and checks the subnet of a playground and the addresses of its hosts. */
 record AddressAllocation(PlaygroundState state) {
@@ -66,15 +63,11 @@ record AddressAllocation(PlaygroundState state) {
 
   private List<Cidr> takenSubnets() {
     List<Cidr> taken = new ArrayList<>(Bridge.networksOfThisMachine(state.bridge().name()));
-    try (Stream<Path> siblings = Files.list(state.home().state())) {
-      siblings
-          .filter(sibling -> !sibling.equals(state.directory()))
-          .map(sibling -> PlaygroundRecord.read(sibling.resolve("playground.json")))
-          .flatMap(Optional::stream)
-          .forEach(record -> taken.addAll(record.subnets()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    LocalFiles.list(state.home().state()).stream()
+        .filter(sibling -> !sibling.equals(state.directory()))
+        .map(sibling -> PlaygroundRecord.read(sibling.resolve("playground.json")))
+        .flatMap(Optional::stream)
+        .forEach(record -> taken.addAll(record.subnets()));
     return taken;
   }
 

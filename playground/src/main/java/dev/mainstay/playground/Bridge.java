@@ -1,7 +1,6 @@
 package dev.mainstay.playground;
 
 import dev.mainstay.model.Cidr;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet4Address;
 import java.net.NetworkInterface;
@@ -15,31 +14,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The network bridge that connects a playground's hosts to this machine. The hosts have no outside
  * access, because this machine neither translates addresses nor forwards packets for them.
+ *
+ * @param owner the folder of the playground that it is for
  */
-final class Bridge {
+record Bridge(String name, Path owner) {
   private static final List<String> FILTERS = List.of("iptables", "ip6tables");
-
-  private final String name;
-  private final Path owner;
-
-  /**
-   * The bridge.
-   *
-   * @param owner the folder of the playground that it is for
-   */
-  Bridge(String name, Path owner) {
-    this.name = name;
-    this.owner = owner;
-  }
-
-  String name() {
-    return name;
-  }
 
   /** Makes the bridge where it is not there yet and gives this machine an address per subnet. */
   void make(Set<Cidr> subnets) {
@@ -107,15 +90,11 @@ final class Bridge {
     }
     requireOwn();
     String prefix = MachineNames.cable("");
-    try (Stream<Path> ports = Files.list(Path.of("/sys/class/net", name, "brif"))) {
-      return ports
-          .map(port -> String.valueOf(port.getFileName()))
-          .filter(port -> port.startsWith(prefix))
-          .map(port -> port.substring(prefix.length()))
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return LocalFiles.list(Path.of("/sys/class/net", name, "brif")).stream()
+        .map(port -> String.valueOf(port.getFileName()))
+        .filter(port -> port.startsWith(prefix))
+        .map(port -> port.substring(prefix.length()))
+        .toList();
   }
 
   /** Takes it away, if it is there and this playground's. */
@@ -145,23 +124,15 @@ final class Bridge {
 
   static boolean machineHasIpv6() {
     Path isOff = Path.of("/proc/sys/net/ipv6/conf/default/disable_ipv6");
-    try {
-      return Files.exists(isOff) && Files.readString(isOff).strip().equals("0");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Files.exists(isOff) && LocalFiles.read(isOff).strip().equals("0");
   }
 
   private static boolean filtering(String filter) {
     Path filtered = Path.of("/proc/sys/net/bridge/bridge-nf-call-" + filter);
-    try {
-      return (filter.equals("iptables") || machineHasIpv6())
-          && Files.exists(filtered)
-          && Files.readString(filtered).strip().equals("1")
-          && Tools.find(filter).isPresent();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return (filter.equals("iptables") || machineHasIpv6())
+        && Files.exists(filtered)
+        && LocalFiles.read(filtered).strip().equals("1")
+        && Command.isInstalled(filter);
   }
 
   private List<String> rule(String filter, String verb) {
@@ -190,16 +161,12 @@ final class Bridge {
     if (!Cable.exists(name)) {
       return;
     }
-    try {
-      String present = Files.readString(Path.of("/sys/class/net", name, "ifalias")).strip();
-      if (!present.isEmpty() && !present.equals(alias())) {
-        throw new PlaygroundException(
-            PlaygroundError.PLAYGROUND_BRIDGE_IN_USE,
-            "the bridge " + name + " is already used by " + present,
-            "Remove that playground, or choose another name with `--name`.");
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    String present = LocalFiles.read(Path.of("/sys/class/net", name, "ifalias")).strip();
+    if (!present.isEmpty() && !present.equals(alias())) {
+      throw new PlaygroundException(
+          PlaygroundError.PLAYGROUND_BRIDGE_IN_USE,
+          "the bridge " + name + " is already used by " + present,
+          "Remove that playground, or choose another name with `--name`.");
     }
   }
 

@@ -16,9 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -91,33 +88,20 @@ final class ClusterFile {
   static String moved(String text, Map<NodeName, Address> to) {
     Map<String, Address> addresses = new HashMap<>();
     to.forEach((name, address) -> addresses.put(name.value(), address));
-    record Change(int start, int end, String address) {}
-    List<Change> changes = new ArrayList<>();
-    Optional<Node> file =
-        new Compose(LoadSettings.builder().setUseMarks(true).build()).composeString(text);
-    for (NodeTuple node : nodes(file)) {
-      Optional<Address> address =
-          node.getKeyNode() instanceof ScalarNode key
-              ? Optional.ofNullable(addresses.get(key.getValue()))
-              : Optional.empty();
-      if (address.isPresent() && address(node) instanceof ScalarNode scalar) {
-        changes.add(
-            new Change(
-                scalar.getStartMark().orElseThrow().getIndex(),
-                scalar.getEndMark().orElseThrow().getIndex(),
-                (isIpv6(scalar) ? Subnets.ipv6(address.get()) : address.get()).value()));
+    List<NodeTuple> nodes = new ArrayList<>(nodes(YamlEdits.find(text)));
+    nodes.sort(
+        Comparator.comparingInt(node -> address(node).getStartMark().orElseThrow().getIndex()));
+    String moved = text;
+    // backwards, so that the positions of earlier addresses stay valid
+    for (NodeTuple node : nodes.reversed()) {
+      Address address =
+          node.getKeyNode() instanceof ScalarNode key ? addresses.get(key.getValue()) : null;
+      if (address != null && address(node) instanceof ScalarNode scalar) {
+        Address written = isIpv6(scalar) ? Subnets.ipv6(address) : address;
+        moved = YamlEdits.replace(moved, scalar, written.value());
       }
     }
-    changes.sort(Comparator.comparingInt(Change::start));
-    // marks count code points, as YAML does
-    int[] points = text.codePoints().toArray();
-    StringBuilder moved = new StringBuilder();
-    int from = 0;
-    for (Change change : changes) {
-      moved.append(new String(points, from, change.start() - from)).append(change.address());
-      from = change.end();
-    }
-    return moved.append(new String(points, from, points.length - from)).toString();
+    return moved;
   }
 
   /**
@@ -161,7 +145,7 @@ final class ClusterFile {
   /** The addresses of the nodes of {@code text} by their names. */
   static Map<String, Address> addresses(String text) {
     Map<String, Address> addresses = new HashMap<>();
-    for (NodeTuple node : nodes(new Compose(LoadSettings.builder().build()).composeString(text))) {
+    for (NodeTuple node : nodes(YamlEdits.find(text))) {
       if (node.getKeyNode() instanceof ScalarNode name
           && address(node) instanceof ScalarNode address) {
         Address.parse(address.getValue()).ifPresent(its -> addresses.put(name.getValue(), its));
@@ -189,15 +173,10 @@ final class ClusterFile {
 
   /** Whether the nodes of {@code text} are reached by IPv6. */
   static boolean isIpv6(String text) {
-    Optional<Node> file = new Compose(LoadSettings.builder().build()).composeString(text);
-    return Stream.of("masters", "workers")
-        .flatMap(role -> file.flatMap(root -> value(root, role)).stream())
-        .filter(MappingNode.class::isInstance)
-        .map(MappingNode.class::cast)
-        .flatMap(nodes -> nodes.getValue().stream())
+    Optional<Node> file = YamlEdits.find(text);
+    return nodes(file).stream()
         .findFirst()
-        .map(NodeTuple::getValueNode)
-        .map(node -> value(node, "address").orElse(node))
+        .map(ClusterFile::address)
         .filter(address -> address instanceof ScalarNode scalar && isIpv6(scalar))
         .isPresent();
   }

@@ -50,7 +50,11 @@ final class Command {
   }
 
   static String must(List<String> command) {
-    Captured captured = run(command);
+    return must(command, "");
+  }
+
+  static String must(List<String> command, String input) {
+    Captured captured = run(command, input);
     if (captured.exit() != 0) {
       throw new PlaygroundException(
           PlaygroundError.PLAYGROUND_COMMAND_FAILED,
@@ -78,5 +82,12 @@ final class Command {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** The system's folders count even where PATH leaves them out. */
+  static boolean isInstalled(String program) {
+    return dev.mainstay.bundle.Command.find(
+            program, System.getenv(), "/usr/sbin", "/usr/bin", "/sbin", "/bin")
+        .isPresent();
   }
 }

@@ -19,25 +19,18 @@ import java.util.stream.Stream;
 /**
  * The cgroups of one host. There is one for each controller with cgroup v1, and a single one with
  * cgroup v2. Every process in them belongs to the host, so all of them may be killed.
+ *
+ * @param hierarchies the roots of this machine's trees
  */
-final class ControlGroups {
+record ControlGroups(String name, List<Path> hierarchies) {
   private static final Path ROOT = Path.of("/sys/fs/cgroup");
   private static final Path SYSTEMD = Path.of("/run/systemd/system");
   private static final Duration DEATH = Duration.ofSeconds(20);
   private static final Duration FREEZING = Duration.ofSeconds(1);
 
-  private final String name;
-  private final List<Path> hierarchies;
-
-  /** Those called {@code name} below {@code hierarchies}, the roots of this machine's trees. */
-  ControlGroups(String name, List<Path> hierarchies) {
-    this.name = name;
-    this.hierarchies = hierarchies;
-  }
-
   /** Those of the host that systemd-nspawn calls {@code machine}. */
   static ControlGroups of(String machine) {
-    return new ControlGroups(MachineNames.controlGroup(machine), hierarchies());
+    return new ControlGroups(MachineNames.controlGroup(machine), findHierarchies());
   }
 
   /** Whether this machine has version 2 only. */
@@ -55,19 +48,15 @@ final class ControlGroups {
     return name + ".scope";
   }
 
-  private static List<Path> hierarchies() {
+  private static List<Path> findHierarchies() {
     if (isUnified()) {
       return List.of(ROOT);
     }
-    try (Stream<String> mounts = Files.lines(Path.of("/proc/self/mountinfo"))) {
-      return mounts
-          .filter(line -> line.matches(".* - cgroup2? .*"))
-          .map(line -> Path.of(line.split(" ", -1)[4]))
-          .filter(path -> path.startsWith(ROOT))
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return LocalFiles.lines(Path.of("/proc/self/mountinfo")).stream()
+        .filter(line -> line.matches(".* - cgroup2? .*"))
+        .map(line -> Path.of(line.split(" ", -1)[4]))
+        .filter(path -> path.startsWith(ROOT))
+        .toList();
   }
 
   /** The host's group in each hierarchy, whether it exists or not. */
@@ -128,20 +117,16 @@ final class ControlGroups {
 
   /** The directories of the groups that the process {@code pid} is in. */
   static List<Path> ofProcess(long pid) {
-    List<Path> hierarchies = hierarchies();
+    List<Path> hierarchies = findHierarchies();
     List<Path> directories = new ArrayList<>();
-    try {
-      for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/cgroup"))) {
-        String[] parts = line.split(":", 3);
-        // "0::/x" is version 2; "4:memory:/x" and "9:name=systemd:/x" are version 1
-        String mount = parts[1].isEmpty() ? "unified" : parts[1].replaceFirst("^name=", "");
-        Path hierarchy = isUnified() ? ROOT : ROOT.resolve(mount);
-        if (hierarchies.contains(hierarchy)) {
-          directories.add(hierarchy.resolve("." + parts[2]).normalize());
-        }
+    for (String line : LocalFiles.lines(Path.of("/proc/" + pid + "/cgroup"))) {
+      String[] parts = line.split(":", 3);
+      // "0::/x" is version 2; "4:memory:/x" and "9:name=systemd:/x" are version 1
+      String mount = parts[1].isEmpty() ? "unified" : parts[1].replaceFirst("^name=", "");
+      Path hierarchy = isUnified() ? ROOT : ROOT.resolve(mount);
+      if (hierarchies.contains(hierarchy)) {
+        directories.add(hierarchy.resolve("." + parts[2]).normalize());
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return directories;
   }

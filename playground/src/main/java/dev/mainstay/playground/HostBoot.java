@@ -4,8 +4,6 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,11 +66,7 @@ record HostBoot(PlaygroundState state, Optional<Path> prepared) {
   }
 
   private void mount(PlaygroundRecord.Host host, HostDisk disk) {
-    try {
-      Files.createDirectories(disk.directory());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    LocalFiles.createDirectories(disk.directory());
     KeyPair hostKey = state.hostKey(host.name());
     disk.mount(
         provideRootFileSystem(host, PlaygroundProgress.SILENT),

@@ -3,10 +3,8 @@ package dev.mainstay.playground;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.storage.FileErrors;
-import dev.mainstay.model.storage.WholeFile;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +34,7 @@ import java.util.stream.Collectors;
  *   process, console.log, cut, ready
  * </pre>
  */
-final class HostDisk {
+record HostDisk(Path directory) {
   private static final Duration RELEASE = Duration.ofSeconds(20);
   private static final List<String> REAL = List.of("containerd", "kubelet", "etcd");
 
@@ -44,16 +42,6 @@ final class HostDisk {
 
   /** What five hosts may still write after they were created, and 2 GB more. */
   private static final long EVICTION_MARGIN_BYTES = 12L << 30;
-
-  private final Path directory;
-
-  HostDisk(Path directory) {
-    this.directory = directory;
-  }
-
-  Path directory() {
-    return directory;
-  }
 
   Path root() {
     return directory.resolve("root");
@@ -344,25 +332,14 @@ final class HostDisk {
   private void chroot(String input, String... command) {
     List<String> line = new ArrayList<>(List.of("chroot", root().toString()));
     line.addAll(List.of(command));
-    Captured captured = Command.run(line, input);
-    if (captured.exit() != 0) {
-      throw new PlaygroundException(
-          PlaygroundError.PLAYGROUND_COMMAND_FAILED,
-          "`%s` exited with status %d: %s"
-              .formatted(String.join(" ", line), captured.exit(), captured.stderr().strip()),
-          "");
-    }
+    Command.must(line, input);
   }
 
   /** Writes a file of the host in one step, whether it runs or not; the disk must be mounted. */
   void write(String path, String content, String permissions) {
     Path file = root().resolve(path);
-    try {
-      Files.createDirectories(Objects.requireNonNull(file.getParent()));
-      WholeFile.write(file, content, permissions);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    LocalFiles.createDirectories(Objects.requireNonNull(file.getParent()));
+    LocalFiles.replace(file, content, permissions);
   }
 
   /** Takes the mounts away; the host has no power. */

@@ -137,30 +137,6 @@ public record HostOptions(
         copyOf);
   }
 
-  public HostOptions withMemoryMegabytes(int limit) {
-    return new HostOptions(
-        debian,
-        sshPort,
-        accounts,
-        rootLogin,
-        packages,
-        OptionalInt.of(limit),
-        diskMegabytes,
-        copyOf);
-  }
-
-  public HostOptions withDiskMegabytes(int size) {
-    return new HostOptions(
-        debian,
-        sshPort,
-        accounts,
-        rootLogin,
-        packages,
-        memoryMegabytes,
-        OptionalInt.of(size),
-        copyOf);
-  }
-
   /**
    * A disk that begins as a copy of {@code host}'s, but for who the host is. That one must have no
    * power, and stay so and be there for as long as there are copies.

@@ -5,9 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,15 +41,10 @@ final class HostProcess {
 
   /** The id of the process that runs systemd-nspawn, or empty where the host has no power. */
   Optional<Long> supervisor() {
-    try {
-      return ProcessStamp.parse(Files.readString(disk.processRecord()))
-          .filter(ProcessStamp::isAlive)
-          .map(ProcessStamp::pid);
-    } catch (NoSuchFileException e) {
-      return Optional.empty();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return LocalFiles.readIfPresent(disk.processRecord())
+        .flatMap(ProcessStamp::parse)
+        .filter(ProcessStamp::isAlive)
+        .map(ProcessStamp::pid);
   }
 
   /** The id, as this machine counts, of the host's own process 1. */
@@ -176,11 +169,7 @@ final class HostProcess {
     if (!Await.until(CABLE, () -> !Cable.exists(cable))) {
       Cable.delete(cable);
     }
-    try {
-      Files.deleteIfExists(disk.processRecord());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    LocalFiles.deleteIfExists(disk.processRecord());
   }
 
   /** A command line that runs {@code command} on the host as root. */

@@ -1,7 +1,5 @@
 package dev.mainstay.playground;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -12,15 +10,11 @@ record KeyPair(Path file) {
   /** The pair in {@code file} and {@code file.pub}, made where it is not there. */
   static KeyPair provide(Path file, String comment) {
     KeyPair pair = new KeyPair(file);
-    try {
-      if (!Files.exists(pair.publicFile())) {
-        Files.createDirectories(Objects.requireNonNull(file.getParent()));
-        Files.deleteIfExists(file);
-        Command.must(
-            "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", file.toString());
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    if (!Files.exists(pair.publicFile())) {
+      LocalFiles.createDirectories(Objects.requireNonNull(file.getParent()));
+      LocalFiles.deleteIfExists(file);
+      Command.must(
+          "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", file.toString());
     }
     return pair;
   }
@@ -30,12 +24,12 @@ record KeyPair(Path file) {
   }
 
   String privateKey() {
-    return read(file);
+    return LocalFiles.read(file);
   }
 
   /** {@code ssh-ed25519 AAAA... comment}. */
   String publicKey() {
-    return read(publicFile()).strip();
+    return LocalFiles.read(publicFile()).strip();
   }
 
   /** {@code ssh-ed25519 AAAA...}. */
@@ -43,16 +37,8 @@ record KeyPair(Path file) {
     return publicKey().replaceFirst("^(\\S+ \\S+).*", "$1");
   }
 
-  void delete() throws IOException {
-    Files.deleteIfExists(publicFile());
-    Files.deleteIfExists(file);
-  }
-
-  private static String read(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  void delete() {
+    LocalFiles.deleteIfExists(publicFile());
+    LocalFiles.deleteIfExists(file);
   }
 }

@@ -1,10 +1,8 @@
 package dev.mainstay.playground;
 
+import dev.mainstay.bundle.Digests;
 import dev.mainstay.model.NodeName;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 
 /**
  * The names of a playground's resources on this machine, where all playgrounds share one namespace.
@@ -46,13 +44,7 @@ final class MachineNames {
 
   /** The first {@code length} hexadecimal digits of SHA-256. */
   static String digest(String text, int length) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest).substring(0, length);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    return Digests.of(text.getBytes(StandardCharsets.UTF_8)).substring(0, length);
   }
 
   /** Five characters and a digest; no hyphen but the one, so no readable name looks like it. */

@@ -1,11 +1,7 @@
 package dev.mainstay.playground;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Inspects the mounts of this machine. */
 final class Mounts {
@@ -17,16 +13,12 @@ final class Mounts {
 
   /** The mount points at {@code path} and below it. */
   static List<Path> under(Path path) {
-    try (Stream<String> lines = Files.lines(Path.of("/proc/self/mountinfo"))) {
-      return lines
-          .map(line -> unescape(line.split(" ", -1)[4]))
-          .filter(point -> point.startsWith(path.toString()))
-          .map(Path::of)
-          .filter(point -> point.startsWith(path))
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return LocalFiles.lines(Path.of("/proc/self/mountinfo")).stream()
+        .map(line -> unescape(line.split(" ", -1)[4]))
+        .filter(point -> point.startsWith(path.toString()))
+        .map(Path::of)
+        .filter(point -> point.startsWith(path))
+        .toList();
   }
 
   /** Removes a folder with all in it; refuses while anything is mounted there. */

@@ -1,8 +1,6 @@
 package dev.mainstay.playground;
 
 import dev.mainstay.model.NodeName;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -19,17 +17,13 @@ record PinnedKeys(Path file) {
    * machine under a known name is for the user to accept.
    */
   void pin(NodeName host, String key) {
-    try {
-      boolean known =
-          Files.exists(file)
-              && Files.readAllLines(file).stream().anyMatch(line -> line.startsWith(host + " "));
-      if (!known) {
-        Files.createDirectories(Objects.requireNonNull(file.getParent()));
-        Files.writeString(
-            file, host + " " + key + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    boolean known =
+        Files.exists(file)
+            && LocalFiles.lines(file).stream().anyMatch(line -> line.startsWith(host + " "));
+    if (!known) {
+      LocalFiles.createDirectories(Objects.requireNonNull(file.getParent()));
+      LocalFiles.write(
+          file, host + " " + key + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
   }
 }

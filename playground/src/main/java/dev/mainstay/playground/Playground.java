@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -64,11 +65,6 @@ public final class Playground {
   /** The same playground, whose operations wait at most {@code timeout} for its lock. */
   Playground withLockTimeout(Duration timeout) {
     return new Playground(state.home(), name, timeout);
-  }
-
-  /** The names of the existing playgrounds, sorted. */
-  public static List<String> names(PlaygroundHome home) {
-    return PlaygroundState.names(home);
   }
 
   /** The cluster file that {@link #up} writes where there is none. */
@@ -244,12 +240,8 @@ public final class Playground {
     change(record -> {
       state.known(record, host);
       HostDisk disk = state.disk(host);
-      try {
-        if (!Files.exists(disk.cut())) {
-          Files.createFile(disk.cut());
-        }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
+      if (!Files.exists(disk.cut())) {
+        LocalFiles.write(disk.cut(), "", StandardOpenOption.CREATE_NEW);
       }
       if (Cable.exists(state.cable(host))) {
         Cable.down(state.cable(host));
@@ -261,11 +253,7 @@ public final class Playground {
   public void heal(NodeName host) {
     change(record -> {
       state.known(record, host);
-      try {
-        Files.deleteIfExists(state.disk(host).cut());
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      LocalFiles.deleteIfExists(state.disk(host).cut());
       if (Cable.exists(state.cable(host))) {
         Cable.up(state.cable(host));
       }
@@ -348,13 +336,9 @@ public final class Playground {
 
   /** The host's line for cluster.yaml: {@code m4: 10.77.0.14}. */
   public String line(NodeName host) {
-    try {
-      boolean ipv6 =
-          Files.exists(clusterFile()) && ClusterFile.isIpv6(Files.readString(clusterFile()));
-      return ClusterFile.line(state.known(state.record(), host), ipv6);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    boolean ipv6 =
+        Files.exists(clusterFile()) && ClusterFile.isIpv6(LocalFiles.read(clusterFile()));
+    return ClusterFile.line(state.known(state.record(), host), ipv6);
   }
 
   /**
@@ -366,13 +350,9 @@ public final class Playground {
       state.known(record, host);
       state.process(host).stop();
       state.disk(host).delete();
-      try {
-        state.hostKey(host).delete();
-        Files.deleteIfExists(state.order(host, "json"));
-        Files.deleteIfExists(state.order(host, "user-data"));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      state.hostKey(host).delete();
+      LocalFiles.deleteIfExists(state.order(host, "json"));
+      LocalFiles.deleteIfExists(state.order(host, "user-data"));
       record.without(host).write(state.recordFile());
     });
   }
@@ -446,12 +426,7 @@ public final class Playground {
   private static PlaygroundProgress oneAtATime(PlaygroundProgress progress) {
     return new PlaygroundProgress() {
       @Override
-      public synchronized void note(String line) {
-        progress.note(line);
-      }
-
-      @Override
-      public synchronized void note(Message line) {
+      public synchronized void note(CharSequence line) {
         progress.note(line);
       }
 

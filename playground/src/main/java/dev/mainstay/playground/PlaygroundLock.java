@@ -105,21 +105,11 @@ final class PlaygroundLock implements AutoCloseable {
   }
 
   private static Optional<ProcessStamp> owner(Path file) {
-    try {
-      return ProcessStamp.parse(Files.readString(file));
-    } catch (NoSuchFileException released) {
-      return Optional.empty();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return LocalFiles.readIfPresent(file).flatMap(ProcessStamp::parse);
   }
 
   @Override
   public void close() {
-    try {
-      Files.deleteIfExists(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    LocalFiles.deleteIfExists(file);
   }
 }

@@ -1,6 +1,5 @@
 package dev.mainstay.playground;
 
-import dev.mainstay.model.Message;
 import java.time.Duration;
 
 /** Receives the progress of an operation. Calls come from one thread at a time. */
@@ -9,19 +8,14 @@ public interface PlaygroundProgress {
   PlaygroundProgress SILENT =
       new PlaygroundProgress() {
         @Override
-        public void note(String line) {}
+        public void note(CharSequence line) {}
 
         @Override
         public void done(String part, Duration elapsed) {}
       };
 
   /** Something is about to take long, or is worth knowing. */
-  void note(String line);
-
-  /** A note that suggests commands. A front end overrides this to spell them for its user. */
-  default void note(Message line) {
-    note(line.toString());
-  }
+  void note(CharSequence line);
 
   /** A part is finished: {@code "m1 at 10.77.0.11 is ready"}. */
   void done(String part, Duration elapsed);

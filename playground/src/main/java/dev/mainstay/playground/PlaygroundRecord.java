@@ -7,7 +7,6 @@ import dev.mainstay.model.Cidr;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
-import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -165,11 +164,7 @@ record PlaygroundRecord(Cidr subnet, List<Host> hosts) {
           new WrittenHost(
               host.role(), host.address().value(), host.options(), host.rootFileSystem()));
     }
-    try {
-      WholeFile.write(
-          file, JSON.writeValueAsString(new Written(subnet.toString(), written)), "rw-r--r--");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    LocalFiles.replace(
+        file, JSON.writeValueAsString(new Written(subnet.toString(), written)), "rw-r--r--");
   }
 }

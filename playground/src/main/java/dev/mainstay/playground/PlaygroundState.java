@@ -6,15 +6,11 @@ import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
-import dev.mainstay.model.storage.WholeFile;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The directory of a playground: its record, keys and cluster file, and the parts of each host. */
 record PlaygroundState(PlaygroundHome home, String name) {
@@ -60,26 +56,14 @@ record PlaygroundState(PlaygroundHome home, String name) {
     if (Files.exists(clusterFile())) {
       return;
     }
-    try {
-      Files.writeString(
-          clusterFile(),
-          ClusterFile.text(
-              name,
-              spec.kubernetes(),
-              spec.families(),
-              keyFile().toAbsolutePath(),
-              record.hosts()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    LocalFiles.write(
+        clusterFile(),
+        ClusterFile.text(
+            name, spec.kubernetes(), spec.families(), keyFile().toAbsolutePath(), record.hosts()));
   }
 
   void editClusterFile(UnaryOperator<String> edit) {
-    try {
-      WholeFile.write(clusterFile(), edit.apply(Files.readString(clusterFile())), "rw-r--r--");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    LocalFiles.replace(clusterFile(), edit.apply(LocalFiles.read(clusterFile())), "rw-r--r--");
   }
 
   /** Lists the directories of hosts, which works even if the record is damaged. */
@@ -88,17 +72,13 @@ record PlaygroundState(PlaygroundHome home, String name) {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
-    try (Stream<Path> hosts = Files.list(folder)) {
-      return hosts
-          .filter(Files::isDirectory)
-          .map(host -> host.getFileName().toString())
-          .filter(NodeName::isValid)
-          .map(NodeName::new)
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return LocalFiles.list(folder).stream()
+        .filter(Files::isDirectory)
+        .map(host -> host.getFileName().toString())
+        .filter(NodeName::isValid)
+        .map(NodeName::new)
+        .sorted()
+        .toList();
   }
 
   Bridge bridge() {
@@ -162,15 +142,11 @@ record PlaygroundState(PlaygroundHome home, String name) {
     if (!Files.isDirectory(home.state())) {
       return List.of();
     }
-    try (Stream<Path> folders = Files.list(home.state())) {
-      return folders
-          .map(folder -> folder.getFileName().toString())
-          .filter(NodeName::isValid)
-          .filter(name -> Files.exists(new PlaygroundState(home, name).recordFile()))
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return LocalFiles.list(home.state()).stream()
+        .map(folder -> folder.getFileName().toString())
+        .filter(NodeName::isValid)
+        .filter(name -> Files.exists(new PlaygroundState(home, name).recordFile()))
+        .sorted()
+        .toList();
   }
 }

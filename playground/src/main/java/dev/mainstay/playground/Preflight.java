@@ -67,7 +67,7 @@ final class Preflight {
   private static void tools(PlaygroundProgress progress) {
     Set<String> packages = new LinkedHashSet<>();
     PROGRAMS.forEach((program, of) -> {
-      if (Tools.find(program).isEmpty()) {
+      if (!Command.isInstalled(program)) {
         packages.add(of);
       }
     });
@@ -78,7 +78,7 @@ final class Preflight {
       return;
     }
     String names = String.join(" ", packages);
-    if (Tools.find("apt-get").isEmpty()) {
+    if (!Command.isInstalled("apt-get")) {
       throw new PlaygroundException(
           PlaygroundError.PLAYGROUND_TOOLS_MISSING,
           "this machine is missing programs that are required to run playground hosts",

@@ -1,7 +1,6 @@
 package dev.mainstay.playground;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -34,11 +33,7 @@ record ProcessStamp(long pid, String start, String boot) {
   }
 
   private static String thisBoot() {
-    try {
-      return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return LocalFiles.read(Path.of("/proc/sys/kernel/random/boot_id")).strip();
   }
 
   private static Optional<String> startTime(long pid) {

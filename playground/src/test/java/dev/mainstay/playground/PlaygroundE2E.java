@@ -227,14 +227,15 @@ class PlaygroundE2E {
     PLAYGROUND.add(
         Role.MASTER,
         odd,
-        HostOptions.DEFAULT
-            .withDebian(DebianRelease.TRIXIE)
-            .withSshPort(2222)
-            .withoutRootLogin()
-            .withSudoer("ada")
-            .withSudoer("bob", "secret word")
-            .withMemoryMegabytes(700)
-            .withDiskMegabytes(300));
+        LimitedHost.of(
+            700,
+            300,
+            HostOptions.DEFAULT
+                .withDebian(DebianRelease.TRIXIE)
+                .withSshPort(2222)
+                .withoutRootLogin()
+                .withSudoer("ada")
+                .withSudoer("bob", "secret word")));
     assertThat(PLAYGROUND.line(odd))
         .isEqualTo("m3: {address: %s, ssh: {user: ada, port: 2222}}".formatted(address(odd)));
     assertThat(on(odd, "cat /etc/debian_version")).startsWith("13");
@@ -347,8 +348,8 @@ class PlaygroundE2E {
         PlaygroundSpec.DEFAULT,
         new PlaygroundProgress() {
           @Override
-          public void note(String line) {
-            notes.add(line);
+          public void note(CharSequence line) {
+            notes.add(line.toString());
           }
 
           @Override

@@ -67,7 +67,7 @@ final class PlaygroundMain {
 
   private static final class Printed implements PlaygroundProgress {
     @Override
-    public void note(String line) {
+    public void note(CharSequence line) {
       System.out.println("... " + line);
     }
 

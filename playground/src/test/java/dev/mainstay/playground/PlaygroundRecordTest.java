@@ -29,15 +29,16 @@ class PlaygroundRecordTest {
                     "m1",
                     Role.MASTER,
                     "10.77.0.11",
-                    HostOptions.DEFAULT
-                        .withDebian(DebianRelease.TRIXIE)
-                        .withSshPort(2222)
-                        .withSudoer("ada")
-                        .withSudoer("bob", "secret")
-                        .withoutRootLogin()
-                        .withPackages("haproxy")
-                        .withMemoryMegabytes(512)
-                        .withDiskMegabytes(900)
+                    LimitedHost.of(
+                            512,
+                            900,
+                            HostOptions.DEFAULT
+                                .withDebian(DebianRelease.TRIXIE)
+                                .withSshPort(2222)
+                                .withSudoer("ada")
+                                .withSudoer("bob", "secret")
+                                .withoutRootLogin()
+                                .withPackages("haproxy"))
                         .withCopyOf("other", new NodeName("m1")))));
     Path file = folder.resolve("playground.json");
     record.write(file);

@@ -9,7 +9,6 @@ import dev.mainstay.server.health.CheckCluster;
 import dev.mainstay.server.health.HealthApi;
 import dev.mainstay.server.health.InspectCluster;
 import dev.mainstay.server.health.LiveMaps;
-import dev.mainstay.server.health.LocalBackups;
 import dev.mainstay.server.health.Observations;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.nodes.NodeQueries;
@@ -44,8 +43,7 @@ final class Monitoring implements AutoCloseable {
     this.context = context;
     this.audit = audit;
     this.workspaces = context.workspaces();
-    this.observations =
-        new Observations(database, Optional.of(new LocalBackups(context.backups())));
+    this.observations = new Observations(database, Optional.of(context.backups()));
     this.maps = new LiveMaps(workspaces, observations, context.jobs());
     this.watchers = new Watchers(context, new AutopilotStore(database));
   }

@@ -25,7 +25,6 @@ import dev.mainstay.server.http.Route;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.notifications.Notifier;
 import dev.mainstay.server.notifications.Webhooks;
-import dev.mainstay.server.pages.AccessPages;
 import dev.mainstay.server.pages.ChangePages;
 import dev.mainstay.server.pages.RunPages;
 import dev.mainstay.server.pages.SettingsPages;
@@ -206,7 +205,7 @@ public final class Server implements AutoCloseable {
     retention.addTo(routes);
     new KubeconfigApi(workspaces, audit).addTo(routes);
     new KubernetesRolesApi(clusters, revisions, runsApi).addTo(routes);
-    new AccessPages(templates, clusters).addTo(routes);
+
     new BackupsApi(context.backups(), audit).addTo(routes);
     Setups setups = new Setups(database, vault);
     new SetupForms(setups, workspaces, clustersApi, runsApi, audit).addTo(routes);
@@ -275,10 +274,7 @@ public final class Server implements AutoCloseable {
         new Listener(settings.exposure(), routes.all(), gate, templates, settings.log());
     resources.push(listener);
     url.set(settings.exposure().url(listener.port()));
-    database.update(
-        "INSERT INTO settings VALUES ('url', ?) ON CONFLICT (name) DO UPDATE SET value ="
-            + " excluded.value",
-        url());
+    database.setSetting("url", url());
     jobs.start(workers);
     ScheduledExecutorService sweeper =
         Executors.newSingleThreadScheduledExecutor(

@@ -53,10 +53,7 @@ public record ServerStorage(
   public String signInLink(String user, Clock clock) {
     requireData();
     try (Database database = openDatabase()) {
-      String url =
-          database
-              .first("SELECT value FROM settings WHERE name = 'url'", row -> row.text("value"))
-              .orElse("");
+      String url = database.setting("url").orElse("");
       String link = url + Accounts.in(database, clock).signInPath(user);
       new AuditLog(database, clock).record("(command line)", "", "", "sign-in.link", user);
       return link;

@@ -60,6 +60,7 @@ final class DownloadsIT {
                   1,
                   snapshot.length,
                   "digest",
+                  Optional.empty(),
                   Optional.empty())
               .text());
       Map<String, byte[]> backup =

@@ -81,8 +81,7 @@ final class NodesAndTimelineIT {
                     path,
                     path.contains(CLUSTER) ? Map.of("cluster", "demo", "node", node) : Map.of(),
                     call.input(),
-                    Map.of(),
-                    false))
+                    Map.of()))
             .body();
     return ((Reply.Text) body).text();
   }
@@ -215,7 +214,22 @@ final class NodesAndTimelineIT {
     Files.writeString(
         file.resolveSibling("new.db.json"),
         new BackupRecord(
-                "demo", "", "", "m1", "", start, "", 1, 1, 1, 1, 1, 1, "digest", Optional.empty())
+                "demo",
+                "",
+                "",
+                "m1",
+                "",
+                start,
+                "",
+                1,
+                1,
+                1,
+                1,
+                1,
+                1,
+                "digest",
+                Optional.empty(),
+                Optional.empty())
             .text());
     assertThat(get(CLUSTER + "/backups")).contains("new.db");
     assertThat(get(CLUSTER)).doesNotContain("No backups are known", "none found");

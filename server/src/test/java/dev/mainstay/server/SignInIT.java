@@ -130,7 +130,12 @@ final class SignInIT {
     MockOAuth2Server provider = new MockOAuth2Server();
     provider.start(InetAddress.getLoopbackAddress(), 0);
     Oidc.Settings oidc =
-        new Oidc.Settings(provider.issuerUrl("test").toString(), "mainstay", Optional.of("secret"));
+        new Oidc.Settings(
+            provider.issuerUrl("test").toString(),
+            "mainstay",
+            Optional.of("secret"),
+            Optional.empty(),
+            "groups");
     try (RunningServer running =
         new RunningServer(RunningServer.storage(directory, Optional.empty()), Optional.of(oidc))) {
       running.api.call("PUT", "/grants", "subject", "group:sre", "role", "operator");

@@ -101,20 +101,14 @@ final class AddonDraft {
         Set.of(Role.MASTER));
   }
 
-  /** Moves {@code archive} into the entry. Masters unpack it at {@code destination}. */
-  void addArchive(
-      String name, String destination, Architecture architecture, HostTools.Archive archive)
-      throws IOException {
-    addArchive(name, destination, Set.of(Role.MASTER), architecture, archive);
-  }
-
-  /** The same for the archive of {@code pack}. */
+  /** Moves the {@code archive} of {@code pack} into the entry. */
   void addArchive(DebianPack pack, Architecture architecture, HostTools.Archive archive)
       throws IOException {
     addArchive(pack.name(), pack.directory(), pack.roles(), architecture, archive);
   }
 
-  private void addArchive(
+  /** Moves {@code archive} into the entry. Hosts unpack it at {@code destination}. */
+  void addArchive(
       String name,
       String destination,
       Set<Role> roles,

@@ -15,9 +15,11 @@ import dev.mainstay.bundle.tools.JavaRuntime;
 import dev.mainstay.bundle.tools.PackedTools;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.Role;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Provides the node controller and its Java runtime. Fetched and built bundles use the same ones.
@@ -40,6 +42,7 @@ record ControllerPacks(
                 draft.addArchive(
                     ControllerProgram.NAME,
                     ControllerProgram.DIRECTORY,
+                    Set.of(Role.MASTER),
                     architecture,
                     program.write(draft.scratch())));
   }
@@ -101,7 +104,8 @@ record ControllerPacks(
 
   private static void add(AddonDraft draft, Architecture architecture, HostTools.Archive archive)
       throws IOException {
-    draft.addArchive(JavaRuntime.NAME, JavaRuntime.DIRECTORY, architecture, archive);
+    draft.addArchive(
+        JavaRuntime.NAME, JavaRuntime.DIRECTORY, Set.of(Role.MASTER), architecture, archive);
   }
 
   private static AddonCache.Key key(Pack pack, Architecture architecture, String fingerprint) {

@@ -5,16 +5,17 @@ import dev.mainstay.bundle.virtualip.Keepalived;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.BuiltInAddon;
+import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Role;
+import dev.mainstay.model.Worded;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.model.file.PodEncryptionKey;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +24,7 @@ import java.util.Set;
  * Artifacts that only some clusters need. A pack is fetched or built when a cluster file first uses
  * it. Its content does not depend on the Kubernetes version.
  */
-public enum Pack {
+public enum Pack implements Worded {
   /** The {@code helm} binary for masters. */
   HELM,
   /** The image {@code metrics-server}. */
@@ -65,11 +66,6 @@ public enum Pack {
 
   /** Where masters have Helm. It is not on {@code PATH}, so a user's own Helm stays in use. */
   public static final String HELM_ON_MASTERS = "/usr/local/lib/mainstay/helm";
-
-  /** Its name in messages and in the cache, such as {@code local-storage}. */
-  String word() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
 
   /** Present if the pack consists of a Debian package. */
   Optional<DebianPack> debian() {
@@ -122,6 +118,12 @@ public enum Pack {
     }
     spec.endpoints().virtualIp().ifPresent(_ -> packs.add(KEEPALIVED));
     if (spec.get(FailoverKeys.FAILOVER).isFast()) {
+      packs.addAll(FAILOVER);
+    }
+    if (spec.certificates().renewal() == CertificateSpec.Renewal.AUTOMATIC
+        && Boolean.TRUE.equals(spec.settings().kubelet().get("serverTLSBootstrap"))) {
+      // The masters review the requests for serving certificates with the node controller's
+      // program.
       packs.addAll(FAILOVER);
     }
     if (VolumeBackupKeys.of(spec).isPresent()) {

@@ -26,7 +26,12 @@ import java.util.zip.GZIPOutputStream;
  * Builds one pack from pinned Go modules and Debian packages. A pod starts a built image in the
  * same way as upstream's image.
  */
-final class PackBuild {
+record PackBuild(
+    Architecture architecture,
+    AddonDraft draft,
+    GoToolchain go,
+    DebianPackages debian,
+    Path folder) {
   /** Increase this when the same pins produce different files. */
   private static final int RECIPE = 1;
 
@@ -37,22 +42,6 @@ final class PackBuild {
                + " ip kill ln ls mkdir mv nc nslookup ping printf ps rm rmdir sed sleep sort stat"
                + " sync tail tar tee test timeout touch tr true uname wc wget which xargs")
               .split(" ", -1));
-
-  private final Architecture architecture;
-  private final AddonDraft draft;
-  private final GoToolchain go;
-  private final DebianPackages debian;
-  private final Path folder;
-
-  private PackBuild(
-      Architecture architecture, AddonDraft draft, GoToolchain go, DebianPackages debian)
-      throws IOException {
-    this.architecture = architecture;
-    this.draft = draft;
-    this.go = go;
-    this.debian = debian;
-    this.folder = draft.scratch();
-  }
 
   /** Changes whenever a build of {@code pack} would have other content. */
   static String fingerprint(Pack pack) {
@@ -70,7 +59,8 @@ final class PackBuild {
       Pack pack, Architecture architecture, Map<String, String> environment, AddonDraft draft)
       throws IOException, InterruptedException {
     GoToolchain go = GoToolchain.find(PackSources.of(pack), new Target(architecture), environment);
-    new PackBuild(architecture, draft, go, new DebianPackages(architecture, environment))
+    new PackBuild(
+            architecture, draft, go, new DebianPackages(architecture, environment), draft.scratch())
         .build(pack);
   }
 

@@ -139,7 +139,7 @@ record PackFetch(Upstream upstream, Downloads downloads, AddonDraft draft) {
         // The tag may still work. The lock file rejects it if its content has changed.
       }
     }
-    return registry.download(name, arch, archive, draft.scratch(), part);
+    return registry.download(name, name.digest(), arch, archive, draft.scratch(), part);
   }
 
   /** Helm for a control machine that is not like a host, such as {@code darwin-arm64}. */

@@ -36,6 +36,6 @@ public record AptFirst(
       }
     }
     return download.from(
-        new DebianArchive(downloads, upstream, architecture, part), architecture, work);
+        new DebianArchive(downloads, upstream, architecture, part, true), architecture, work);
   }
 }

@@ -63,11 +63,6 @@ record DebianArchive(
   private record Entry(
       String name, String version, List<String> dependencies, String url, String sha256) {}
 
-  DebianArchive(
-      Downloads downloads, Upstream upstream, Architecture architecture, Parts.Part part) {
-    this(downloads, upstream, architecture, part, true);
-  }
-
   @Override
   public DebianSource withoutDependencies() {
     return new DebianArchive(downloads, upstream, architecture, part, false);

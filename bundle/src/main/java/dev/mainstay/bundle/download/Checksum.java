@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -18,7 +17,6 @@ import java.util.regex.Pattern;
  * @param hex in lower case
  */
 public record Checksum(String algorithm, String hex) {
-  private static final int BUFFER = 1 << 16;
   private static final Pattern HEX = Pattern.compile("[0-9a-fA-F]+");
 
   /** Between digits and name: spaces, and a star for a binary file. */
@@ -59,14 +57,9 @@ public record Checksum(String algorithm, String hex) {
 
   /** The digits that {@code file} has. */
   String actual(Path file) throws IOException {
-    MessageDigest digest = Digests.digest(algorithm);
-    byte[] buffer = new byte[BUFFER];
     try (InputStream in = Files.newInputStream(file)) {
-      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-        digest.update(buffer, 0, read);
-      }
+      return Digests.of(in, Digests.digest(algorithm));
     }
-    return Digests.hex(digest);
   }
 
   /** A file's name that says which content it has. */

@@ -155,7 +155,7 @@ public final class Downloads implements AutoCloseable {
         what,
         () -> {
           HttpResponse<InputStream> response = get(uri, headers);
-          try (InputStream in = watched(response)) {
+          try (InputStream in = network.guarded(response.body())) {
             if (response.statusCode() != 200) {
               throw refused(uri, response, what);
             }
@@ -210,7 +210,7 @@ public final class Downloads implements AutoCloseable {
     // A compressed transfer would have another length, and other bytes to go on from.
     headers.put("Accept-Encoding", "identity");
     HttpResponse<InputStream> response = get(uri, headers);
-    try (InputStream in = watched(response)) {
+    try (InputStream in = network.guarded(response.body())) {
       switch (response.statusCode()) {
         case 200 -> {
           part.add(-have);
@@ -447,9 +447,5 @@ public final class Downloads implements AutoCloseable {
 
   private static boolean isDiskFull(IOException e) {
     return String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("no space left");
-  }
-
-  private InputStream watched(HttpResponse<InputStream> response) {
-    return new StallGuard(response.body(), network.stall());
   }
 }

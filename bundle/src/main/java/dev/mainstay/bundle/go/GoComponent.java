@@ -10,73 +10,17 @@ import java.util.stream.Stream;
 /** The components that are compiled, with the settings that upstream's own releases use. */
 public enum GoComponent {
   // The shortest first: what is missing on this machine then shows early.
-  CNI_PLUGINS("cni-plugins", "github.com/containernetworking/plugins", "") {
-    @Override
-    String variables(Pins pins) {
-      return cniVersion(pins);
-    }
-  },
-  CNI_FLANNEL("cni-flannel", "github.com/containernetworking/plugins", "") {
-    @Override
-    String variables(Pins pins) {
-      return cniVersion(pins);
-    }
-  },
-  CRICTL("crictl", "sigs.k8s.io/cri-tools", "") {
-    @Override
-    String variables(Pins pins) {
-      return "-X " + module() + "/pkg/version.Version=v" + pins.module(component());
-    }
-  },
+  CNI_PLUGINS("cni-plugins", "github.com/containernetworking/plugins", ""),
+  CNI_FLANNEL("cni-flannel", "github.com/containernetworking/plugins", ""),
+  CRICTL("crictl", "sigs.k8s.io/cri-tools", ""),
   ETCD("etcd", "go.etcd.io/etcd/server/v3", ""),
-  CONTAINERD("containerd", "github.com/containerd/containerd/v2", "urfave_cli_no_docs") {
-    @Override
-    String variables(Pins pins) {
-      return "-X " + module() + "/version.Version=v" + pins.module(component());
-    }
-  },
+  CONTAINERD("containerd", "github.com/containerd/containerd/v2", "urfave_cli_no_docs"),
   /** Its udp backend is written in C, which is why a C compiler is needed. */
-  FLANNEL("flannel", "github.com/flannel-io/flannel", "") {
-    @Override
-    boolean isC() {
-      return true;
-    }
-
-    @Override
-    String variables(Pins pins) {
-      return "-linkmode external -extldflags -static -X "
-          + module()
-          + "/pkg/version.Version=v"
-          + pins.module(component());
-    }
-  },
+  FLANNEL("flannel", "github.com/flannel-io/flannel", ""),
   /** Upstream's own build has libpathrs too, which is written in Rust; it does without. */
-  RUNC("runc", "github.com/opencontainers/runc", "seccomp,urfave_cli_no_docs") {
-    @Override
-    boolean isC() {
-      return true;
-    }
-
-    @Override
-    String variables(Pins pins) {
-      return "-linkmode external -extldflags -static";
-    }
-  },
+  RUNC("runc", "github.com/opencontainers/runc", "seccomp,urfave_cli_no_docs"),
   COREDNS("coredns", "github.com/coredns/coredns", ""),
-  KUBERNETES("kubernetes", "k8s.io/kubernetes", "selinux") {
-    @Override
-    String variables(Pins pins) {
-      KubernetesVersion version = pins.kubernetes();
-      return Stream.of("k8s.io/component-base/version", "k8s.io/client-go/pkg/version")
-          .flatMap(p ->
-              Stream.of(
-                  "-X " + p + ".gitVersion=" + version.tag(),
-                  "-X " + p + ".gitMajor=" + version.major(),
-                  "-X " + p + ".gitMinor=" + version.minor(),
-                  "-X " + p + ".gitTreeState=clean"))
-          .collect(Collectors.joining(" "));
-    }
-  };
+  KUBERNETES("kubernetes", "k8s.io/kubernetes", "selinux");
 
   private final String component;
   private final String module;
@@ -105,12 +49,23 @@ public enum GoComponent {
 
   /** Whether it has C code. The binary is static all the same. */
   boolean isC() {
-    return false;
+    return this == FLANNEL || this == RUNC;
   }
 
   /** Flags of the linker, beside those that leave out debug information. */
   String variables(Pins pins) {
-    return "";
+    String version = "=v" + pins.module(component);
+    String linksStatically = "-linkmode external -extldflags -static";
+    return switch (this) {
+      case CNI_PLUGINS, CNI_FLANNEL ->
+          "-X " + module + "/pkg/utils/buildversion.BuildVersion" + version;
+      case CRICTL -> "-X " + module + "/pkg/version.Version" + version;
+      case CONTAINERD -> "-X " + module + "/version.Version" + version;
+      case FLANNEL -> linksStatically + " -X " + module + "/pkg/version.Version" + version;
+      case RUNC -> linksStatically;
+      case ETCD, COREDNS -> "";
+      case KUBERNETES -> variablesOf(pins.kubernetes());
+    };
   }
 
   /** The component of that name. */
@@ -126,7 +81,14 @@ public enum GoComponent {
     return Arrays.stream(values()).map(GoComponent::component).toList();
   }
 
-  String cniVersion(Pins pins) {
-    return "-X " + module + "/pkg/utils/buildversion.BuildVersion=v" + pins.module(component);
+  private static String variablesOf(KubernetesVersion version) {
+    return Stream.of("k8s.io/component-base/version", "k8s.io/client-go/pkg/version")
+        .flatMap(p ->
+            Stream.of(
+                "-X " + p + ".gitVersion=" + version.tag(),
+                "-X " + p + ".gitMajor=" + version.major(),
+                "-X " + p + ".gitMinor=" + version.minor(),
+                "-X " + p + ".gitTreeState=clean"))
+        .collect(Collectors.joining(" "));
   }
 }

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -201,7 +202,7 @@ public final class GoToolchain {
     Files.write(folder.resolve("go.sum"), pins.goSum(component.component()));
     if (!pins.isPinned(component.component())) {
       // Go verifies the modules that go.sum does not list against the checksum database.
-      new Command(List.of(go.toString(), "mod", "tidy"), folder, with("0"))
+      go(folder, "mod", "tidy")
           .lines(
               "Check that %s %s exists and that GOPROXY serves it."
                   .formatted(component.component(), pins.module(component.component())));
@@ -240,12 +241,8 @@ public final class GoToolchain {
    */
   public Path download(String module, String sum, Path folder)
       throws IOException, InterruptedException {
-    String output =
-        String.join(
-            "\n",
-            new Command(
-                    List.of(go.toString(), "mod", "download", "-json", module), folder, with("0"))
-                .lines("Check that GOPROXY serves " + module + "."));
+    Command download = go(folder, "mod", "download", "-json", module);
+    String output = String.join("\n", download.lines("Check that GOPROXY serves " + module + "."));
     JsonNode result = json(output.substring(Math.max(0, output.indexOf('{'))));
     if (!result.path("Sum").asString("").equals(sum)) {
       throw new BundleException(
@@ -305,11 +302,7 @@ public final class GoToolchain {
   /** The directory of the module {@code name} that {@code component}'s pins choose. */
   public Path moduleDirectory(String name, Path folder) throws IOException, InterruptedException {
     List<String> lines =
-        new Command(
-                List.of(go.toString(), "list", "-mod=readonly", "-m", "-f", "{{.Dir}}", name),
-                folder,
-                with("0"))
-            .lines("");
+        go(folder, "list", "-mod=readonly", "-m", "-f", "{{.Dir}}", name).lines("");
     return Path.of(lines.getLast());
   }
 
@@ -332,6 +325,12 @@ public final class GoToolchain {
         .lines(
             "The build requires the static C library. If it is missing, run `apt-get install"
                 + " libc6-dev`.");
+  }
+
+  /** A command of Go that needs no C compiler. */
+  private Command go(Path folder, String... arguments) {
+    List<String> line = Stream.concat(Stream.of(go.toString()), Stream.of(arguments)).toList();
+    return new Command(line, folder, with("0"));
   }
 
   private Map<String, String> with(String cgo) {

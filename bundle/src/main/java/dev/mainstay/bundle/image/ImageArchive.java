@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Reads a user's image archive: an OCI image layout, or the output of {@code docker save}. Each
  * image can then be written as an archive of its own, in the form that hosts import.
  */
-public final class ImageArchive {
+public record ImageArchive(Path archive, Path work, ArchiveFiles files) {
   private static final String EXPORT =
       "Create the archive with `docker save -o FILE NAME:TAG`, or with `podman save --format"
           + " oci-archive -o FILE NAME:TAG`.";
@@ -28,38 +28,15 @@ public final class ImageArchive {
   /** Marks an attestation or a signature, which has no name. */
   private static final String SUBJECT_ANNOTATION = "io.containerd.manifest.subject";
 
-  private final Path archive;
-  private final Path work;
-  private final ArchiveFiles files;
-
-  private ImageArchive(Path archive, Path work, ArchiveFiles files) {
-    this.archive = archive;
-    this.work = work;
-    this.files = files;
-  }
-
-  /** One image of the archive for one platform. */
-  public static final class Image {
-    private final ImageName name;
-    private final String platform;
-    private final OciArchive.Blob manifest;
-    private final List<OciArchive.Blob> blobs;
-
-    private Image(
-        ImageName name, String platform, OciArchive.Blob manifest, List<OciArchive.Blob> content) {
-      this.name = name;
-      this.platform = platform;
-      this.manifest = manifest;
-      this.blobs = Stream.concat(Stream.of(manifest), content.stream()).toList();
-    }
-
-    public ImageName name() {
-      return name;
-    }
-
-    /** Such as {@code linux/amd64}. */
-    public String platform() {
-      return platform;
+  /**
+   * One image of the archive for one platform.
+   *
+   * @param platform such as {@code linux/amd64}
+   */
+  public record Image(
+      ImageName name, String platform, OciArchive.Blob manifest, List<OciArchive.Blob> content) {
+    public Image {
+      content = List.copyOf(content);
     }
 
     /** The digest of its manifest, with the prefix {@code sha256:}. */
@@ -70,6 +47,7 @@ public final class ImageArchive {
     /** Writes an archive with only this image. The same image always produces the same bytes. */
     public void write(Path file) throws IOException {
       String arch = platform.substring(platform.indexOf('/') + 1);
+      List<OciArchive.Blob> blobs = Stream.concat(Stream.of(manifest), content.stream()).toList();
       OciArchive.write(file, name.aliases(), arch, manifest, blobs, Map.of());
     }
   }

@@ -20,8 +20,10 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 /**
  * The binaries that kube-proxy and flannel call, extracted file by file from Debian packages.
  * Complete Debian layers would take 4 GB per host. The two images share these layers.
+ *
+ * @param work keeps the files until the layers are written
  */
-public final class ImageTools {
+public record ImageTools(DebianPackages.Downloaded debian, Path work) {
   /** The Debian release that they come from. Compilers of later releases can link its libraries. */
   public static final String SUITE = "bookworm";
 
@@ -82,17 +84,6 @@ public final class ImageTools {
           "ip6tables-restore");
 
   private static final int EXECUTABLE = 0755;
-
-  private final DebianPackages.Downloaded debian;
-  private final Path work;
-
-  /**
-   * @param work keeps the files until the layers are written
-   */
-  public ImageTools(DebianPackages.Downloaded debian, Path work) {
-    this.debian = debian;
-    this.work = work;
-  }
 
   /** iptables for nftables and for the old tables, with its extensions and libraries. */
   public Layer iptables() throws IOException, InterruptedException {

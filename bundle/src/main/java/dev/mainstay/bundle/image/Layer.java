@@ -1,7 +1,6 @@
 package dev.mainstay.bundle.image;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -115,9 +114,7 @@ public final class Layer {
             TarArchiveEntry entry = timed(path, TarConstants.LF_NORMAL, file.mode());
             entry.setSize(Files.size(file.content()));
             tar.putArchiveEntry(entry);
-            try (InputStream in = Files.newInputStream(file.content())) {
-              in.transferTo(tar);
-            }
+            Files.copy(file.content(), tar);
           }
         }
         tar.closeArchiveEntry();

@@ -4,7 +4,6 @@ import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.Digests;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -160,9 +159,7 @@ public final class OciArchive {
             Layer.entry("blobs/sha256/" + blob.digest(), TarConstants.LF_NORMAL, 0644);
         entry.setSize(blob.size());
         tar.putArchiveEntry(entry);
-        try (InputStream in = Files.newInputStream(blob.file())) {
-          in.transferTo(tar);
-        }
+        Files.copy(blob.file(), tar);
         tar.closeArchiveEntry();
       }
     }

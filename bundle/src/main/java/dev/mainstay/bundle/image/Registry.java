@@ -38,15 +38,10 @@ public record Registry(Downloads downloads, Upstream upstream) {
   /**
    * Downloads the image for {@code arch} and writes it as an archive.
    *
+   * @param wanted the digest of the manifest to download; empty to resolve the image's tag
    * @param work for temporary files
    * @return the digest of the image's manifest
    */
-  public String download(ImageName image, String arch, Path archive, Path work, Parts.Part part)
-      throws IOException, InterruptedException {
-    return download(image, image.digest(), arch, archive, work, part);
-  }
-
-  /** The same, but with the content of the manifest {@code wanted} if that is present. */
   public String download(
       ImageName image,
       Optional<String> wanted,

@@ -21,7 +21,6 @@ import dev.mainstay.bundle.image.Layer;
 import dev.mainstay.bundle.image.OciArchive;
 import dev.mainstay.bundle.tools.Seccomp;
 import dev.mainstay.model.Architecture;
-import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,21 +60,6 @@ public final class BundleBuild {
   public BundleBuild(BundleCache cache, Map<String, String> environment) {
     this.cache = cache;
     this.environment = Map.copyOf(environment);
-  }
-
-  /** The Kubernetes versions that are pinned, oldest first. */
-  public static List<KubernetesVersion> versions() {
-    return Pins.versions();
-  }
-
-  /**
-   * The bundle of {@code version} for hosts of {@code architecture} from the cache, or built now
-   * and put there. Waits while another process makes a bundle.
-   *
-   * @throws BundleException when it cannot be built; the cache is then as it was
-   */
-  public Bundle run(KubernetesVersion version, Architecture architecture, BundleProgress progress) {
-    return run(Pins.of(version), architecture, progress);
   }
 
   /** The same with the versions of {@code pins}, which may have overrides. */

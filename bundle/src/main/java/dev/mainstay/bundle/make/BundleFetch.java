@@ -18,7 +18,6 @@ import dev.mainstay.bundle.image.ImageName;
 import dev.mainstay.bundle.image.Registry;
 import dev.mainstay.bundle.tools.PackedTools;
 import dev.mainstay.model.Architecture;
-import dev.mainstay.model.KubernetesVersion;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -73,18 +72,6 @@ public final class BundleFetch {
   }
 
   /**
-   * The bundle of {@code version} for hosts of {@code architecture} from the cache, or downloaded
-   * now and put there. Waits while another process makes a bundle.
-   *
-   * @throws BundleException when it cannot be downloaded, {@link BundleException.Unreachable} where
-   *     upstream is why; the cache is then as it was, but what was downloaded is kept for the next
-   *     try
-   */
-  public Bundle run(KubernetesVersion version, Architecture architecture, BundleProgress progress) {
-    return run(Pins.of(version), architecture, ArtifactLock.none(), progress);
-  }
-
-  /**
    * The same with the versions of {@code pins}, which may have overrides.
    *
    * @param lock checks each download before it is run or cached; the caller saves it
@@ -111,7 +98,7 @@ public final class BundleFetch {
     Making making = new Making(pins, directory, architecture, lock);
     Path kept = Files.createDirectories(cache.directory().resolve(".downloads"));
     try (Downloads downloads = new Downloads(network, upstream, kept, parts::note)) {
-      new Run(pins, architecture, making, downloads, parts).fetch(lock);
+      new Run(upstream, tools, pins, architecture, making, downloads, parts).fetch(lock);
     }
     Manifest manifest = making.manifest(Source.FETCH);
     BundleCache.delete(kept);
@@ -120,20 +107,14 @@ public final class BundleFetch {
   }
 
   /** One fetch. */
-  private final class Run {
-    private final Pins pins;
-    private final Architecture architecture;
-    private final Making making;
-    private final Downloads downloads;
-    private final Parts parts;
-
-    Run(Pins pins, Architecture architecture, Making making, Downloads downloads, Parts parts) {
-      this.pins = pins;
-      this.architecture = architecture;
-      this.making = making;
-      this.downloads = downloads;
-      this.parts = parts;
-    }
+  private record Run(
+      Upstream upstream,
+      Tools tools,
+      Pins pins,
+      Architecture architecture,
+      Making making,
+      Downloads downloads,
+      Parts parts) {
 
     void fetch(ArtifactLock lock) throws IOException, InterruptedException {
       // kubeadm comes first: it shows whether the release exists, and which images it needs.
@@ -272,6 +253,7 @@ public final class BundleFetch {
                   new Registry(downloads, upstream)
                       .download(
                           ImageName.tagged(image.name(), image.tag()),
+                          Optional.empty(),
                           architecture.word(),
                           making.file(image.file()),
                           making.work(),

@@ -23,16 +23,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /** Knows where upstream publishes each binary and its checksum, and how the binary is packaged. */
-public final class Releases {
-  private final Upstream upstream;
-  private final Pins pins;
-  private final String arch;
-
-  Releases(Upstream upstream, Pins pins, String arch) {
-    this.upstream = upstream;
-    this.pins = pins;
-    this.arch = arch;
-  }
+public record Releases(Upstream upstream, Pins pins, String arch) {
 
   /**
    * A published archive.

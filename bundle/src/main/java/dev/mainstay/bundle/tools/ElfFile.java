@@ -54,10 +54,7 @@ final class ElfFile {
     if (bytes.limit() < 64
         || bytes.getInt(0) != MAGIC
         || bytes.getShort(4) != CLASS_64_LITTLE_ENDIAN) {
-      throw new IOException(
-          "cannot prepare "
-              + file
-              + " for the bundle: it is damaged or is not a 64-bit little-endian ELF binary");
+      throw unusable("it is damaged or is not a 64-bit little-endian ELF binary");
     }
     for (int i = 0; i < bytes.getShort(E_PHNUM); i++) {
       int at = Math.toIntExact(bytes.getLong(E_PHOFF)) + i * HEADER_SIZE;
@@ -143,10 +140,7 @@ final class ElfFile {
     // One DT_NULL must remain to end the section.
     List<Integer> spare = tags(DT_NULL);
     if (spare.size() < 2) {
-      throw new IOException(
-          "cannot prepare "
-              + file
-              + " for the bundle: its ELF dynamic section has no room for a library path");
+      throw unusable("its ELF dynamic section has no room for a library path");
     }
     return spare.getFirst();
   }
@@ -161,24 +155,13 @@ final class ElfFile {
         return strings;
       }
     }
-    throw new IOException(
-        "cannot prepare "
-            + file
-            + " for the bundle: it is damaged or is not a dynamically linked binary (the ELF"
-            + " dynamic string table is missing)");
+    throw notDynamic("the ELF dynamic string table");
   }
 
   private Segment last(int type) throws IOException {
     Optional<Segment> found =
         segments.reversed().stream().filter(segment -> segment.type() == type).findFirst();
-    return found.orElseThrow(() ->
-        new IOException(
-            "cannot prepare "
-                + file
-                + " for the bundle: it is damaged or is not a dynamically linked binary (ELF"
-                + " segment type "
-                + type
-                + " is missing)"));
+    return found.orElseThrow(() -> notDynamic("ELF segment type " + type));
   }
 
   /** The file offsets of the dynamic entries with {@code tag}. */
@@ -195,19 +178,19 @@ final class ElfFile {
   }
 
   private int tag(long tag) throws IOException {
-    return tags(tag).stream()
-        .findFirst()
-        .orElseThrow(() ->
-            new IOException(
-                "cannot prepare "
-                    + file
-                    + " for the bundle: it is damaged or is not a dynamically linked binary (ELF"
-                    + " dynamic tag "
-                    + tag
-                    + " is missing)"));
+    return tags(tag).stream().findFirst().orElseThrow(() -> notDynamic("ELF dynamic tag " + tag));
   }
 
   private int value(int entry) {
     return Math.toIntExact(bytes.getLong(entry + 8));
+  }
+
+  private IOException notDynamic(String missing) {
+    return unusable(
+        "it is damaged or is not a dynamically linked binary (" + missing + " is missing)");
+  }
+
+  private IOException unusable(String why) {
+    return new IOException("cannot prepare " + file + " for the bundle: " + why);
   }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
  * distribution. They are extracted from Debian packages together with their libraries and loader,
  * so the host's own packages are not touched. See decision 3.
  */
-public final class HostTools {
+public record HostTools(DebianPrograms programs, Path work) {
   public static final String NAME = HostToolPins.ARTIFACT;
 
   /** Where hosts have them: the programs look for their loader and libraries below it. */
@@ -48,14 +48,6 @@ public final class HostTools {
    * PATH, because this curl does not know where a host keeps its CA certificates.
    */
   private static final Set<String> PRIVATE = Set.of("age", "curl");
-
-  private final DebianPrograms programs;
-  private final Path work;
-
-  private HostTools(DebianPrograms programs, Path work) {
-    this.programs = programs;
-    this.work = work;
-  }
 
   /** Downloads them into {@code work}, which may be removed after the archive is written. */
   public static HostTools download(DebianSource source, Architecture architecture, Path work)

@@ -23,23 +23,16 @@ import java.util.jar.JarOutputStream;
 /**
  * The host tools and the Java runtime for masters, which Mainstay's packages include in a separate
  * jar. An installed package therefore needs neither apt nor Linux.
+ *
+ * @param artifact the name of the packed artifact
  */
-public final class PackedTools {
+public record PackedTools(ClassLoader classes, String artifact) {
   /** The same jar from the same files. */
   private static final LocalDateTime TIME = LocalDateTime.of(1980, 1, 1, 0, 0);
-
-  private final ClassLoader classes;
-  private final String artifact;
 
   /** The host tools in a jar that {@code classes} may have. */
   public PackedTools(ClassLoader classes) {
     this(classes, HostTools.NAME);
-  }
-
-  /** The same for the artifact with the name {@code artifact}. */
-  public PackedTools(ClassLoader classes, String artifact) {
-    this.classes = classes;
-    this.artifact = artifact;
   }
 
   /** Makes the jar, for {@code ./package}; the argument is where. */

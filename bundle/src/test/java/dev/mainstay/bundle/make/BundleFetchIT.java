@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Artifact;
+import dev.mainstay.bundle.ArtifactLock;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.BundleException;
@@ -83,7 +84,7 @@ public class BundleFetchIT {
 
   private Bundle fetch(BundleProgress progress, Network network) {
     return new BundleFetch(cache, upstream.upstream(), network, (_, _, _, _) -> {})
-        .run(VERSION, Architecture.AMD64, progress);
+        .run(Pins.of(VERSION), Architecture.AMD64, ArtifactLock.none(), progress);
   }
 
   @Test

@@ -4,7 +4,6 @@ import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.SshOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.text.AdoptText;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Domain;
@@ -44,10 +43,6 @@ public final class AdoptCommand extends ClusterCommand {
       description = "The name of the cluster (default: kubeadm's clusterName).")
   @Nullable String name;
 
-  public AdoptCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     addresses.forEach(address -> SshOptions.requireHost("ADDRESS", address));
@@ -56,20 +51,15 @@ public final class AdoptCommand extends ClusterCommand {
           "--name: \"" + name + "\" is not a valid cluster name",
           "Use at most 52 lower-case letters, digits and hyphens.");
     }
-    Path file = options.clusterFile(session);
+    Path file = options.clusterFile();
     AdoptOperation.Described described =
-        new AdoptOperation(file, session.clock())
+        new AdoptOperation(file, session().clock())
             .describe(
                 addresses,
                 Optional.ofNullable(name).map(ClusterName::new),
                 ssh.spec(),
-                known -> options.hosts(session, known));
-    session
-        .terminal()
-        .show(
-            options.json()
-                ? Json.text(AdoptJson.of(file, described))
-                : AdoptText.of(file, described));
+                options::hosts);
+    show(options.json() ? Json.text(AdoptJson.of(file, described)) : AdoptText.of(file, described));
     return ExitCode.DONE;
   }
 }

@@ -3,7 +3,6 @@ package dev.mainstay.cli.commands;
 import dev.mainstay.cli.options.ApplyOptions;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.SearchOptions;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.AddressSearch;
 import dev.mainstay.operations.ApplyRequest;
 import java.util.List;
@@ -27,15 +26,10 @@ public final class ApplyCommand extends ClusterCommand {
               + " the server. Can be repeated.")
   List<String> remove = List.of();
 
-  public ApplyCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     ApplyRequest request = apply.request(remove);
-    AddressSearch found =
-        search.run(session, options.withoutServers(session, options.spec(session)), request);
-    return options.run(session, found.cluster(), found.apply(request));
+    AddressSearch found = search.run(session(), options.withoutServers(options.spec()), request);
+    return options.run(found.cluster(), found.apply(request));
   }
 }

@@ -20,51 +20,51 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code bundle} group of commands. */
+@Command(
+    name = "bundle",
+    description =
+        "Fetch, build and verify bundles. A bundle has all binaries and images of one Kubernetes"
+            + " version.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      BundleCommand.Fetch.class,
+      BundleCommand.Build.class,
+      BundleCommand.Export.class,
+      BundleCommand.Verify.class,
+      BundleCommand.ListBundles.class
+    })
 public final class BundleCommand {
   private static final String WITH_ADDONS =
       "Also caches the charts, manifests and images that the add-ons of the cluster file need.";
 
-  private BundleCommand() {}
+  /** A command about the bundle of one Kubernetes version and one architecture. */
+  abstract static class OnBundle extends ClusterCommand {
+    @Mixin BundleChoice choice = new BundleChoice();
 
-  public static CommandLine commands(Session session) {
-    CommandLine line = new CommandLine(new Group());
-    line.addSubcommand(new Fetch(session));
-    line.addSubcommand(new Build(session));
-    line.addSubcommand(new Export(session));
-    line.addSubcommand(new Verify(session));
-    line.addSubcommand(new ListBundles(session));
-    return line;
-  }
-
-  @Command(
-      name = "bundle",
-      description =
-          "Fetch, build and verify bundles. A bundle has all binaries and images of one Kubernetes"
-              + " version.",
-      synopsisSubcommandLabel = "COMMAND")
-  static final class Group {}
-
-  /** Mutable (filled by picocli): the CPU architecture of the hosts. */
-  static final class ArchitectureOption {
     @Option(
         names = "--arch",
         paramLabel = "ARCH",
         description =
             "The CPU architecture of the hosts: amd64 or arm64 (default: that of this machine).")
-    String text = Architecture.here().word();
+    String arch = Architecture.here().word();
 
     Architecture architecture() {
-      return Architecture.of(text)
+      return Architecture.of(arch)
           .orElseThrow(() ->
               Usage.error(
-                  "--arch " + text + " is not a supported architecture", "Use amd64 or arm64."));
+                  "--arch " + arch + " is not a supported architecture", "Use amd64 or arm64."));
+    }
+
+    int prepare(Source source) throws InterruptedException {
+      Bundle bundle = choice.resolve(session(), options).prepare(architecture(), source);
+      print(session(), options, List.of(bundle));
+      return ExitCode.DONE;
     }
   }
 
@@ -74,38 +74,20 @@ public final class BundleCommand {
         "Download the official binaries and images from the upstream projects.",
         WITH_ADDONS
       })
-  static final class Fetch extends ClusterCommand {
-    @Mixin BundleChoice choice = new BundleChoice();
-    @Mixin ArchitectureOption arch = new ArchitectureOption();
-
-    Fetch(Session session) {
-      super(session);
-    }
-
+  static final class Fetch extends OnBundle {
     @Override
-    public Integer call() throws Exception {
-      BundleChoice.Chosen chosen = choice.resolve(session, options);
-      print(session, options, List.of(chosen.prepare(arch.architecture(), Source.FETCH)));
-      return ExitCode.DONE;
+    public Integer call() throws InterruptedException {
+      return prepare(Source.FETCH);
     }
   }
 
   @Command(
       name = "build",
       description = {"Build all binaries and images from source.", WITH_ADDONS})
-  static final class Build extends ClusterCommand {
-    @Mixin BundleChoice choice = new BundleChoice();
-    @Mixin ArchitectureOption arch = new ArchitectureOption();
-
-    Build(Session session) {
-      super(session);
-    }
-
+  static final class Build extends OnBundle {
     @Override
-    public Integer call() throws Exception {
-      BundleChoice.Chosen chosen = choice.resolve(session, options);
-      print(session, options, List.of(chosen.prepare(arch.architecture(), Source.BUILD)));
-      return ExitCode.DONE;
+    public Integer call() throws InterruptedException {
+      return prepare(Source.BUILD);
     }
   }
 
@@ -116,9 +98,7 @@ public final class BundleCommand {
         "Select the bundle with --kubernetes and --arch. The export includes the images of the"
             + " cluster file's add-ons."
       })
-  static final class Export extends ClusterCommand {
-    @Mixin BundleChoice choice = new BundleChoice();
-    @Mixin ArchitectureOption arch = new ArchitectureOption();
+  static final class Export extends OnBundle {
 
     @Parameters(
         paramLabel = "DIR",
@@ -126,26 +106,19 @@ public final class BundleCommand {
             "The target directory. It is created if necessary, and other files in it are kept.")
     Path folder = Path.of("");
 
-    Export(Session session) {
-      super(session);
-    }
-
     @Override
     public Integer call() throws Exception {
-      BundleChoice.Chosen chosen = choice.resolve(session, options);
-      Bundle bundle = chosen.forHosts(arch.architecture());
+      BundleChoice.Chosen chosen = choice.resolve(session(), options);
+      Bundle bundle = chosen.forHosts(architecture());
       Path target = folder.toAbsolutePath().normalize();
       BundleJson exported = BundleJson.of(bundle, target, ArtifactMirror.export(bundle, target));
       if (options.json()) {
-        session.terminal().showJson(exported);
+        terminal().showJson(exported);
       } else {
-        session.terminal().out().println(row(exported));
-        session
-            .terminal()
-            .err()
-            .println(
-                "Serve this directory over HTTP or HTTPS, and set `artifactMirror` in the cluster"
-                    + " file to its URL.");
+        terminal().out().println(row(exported));
+        tell(
+            "Serve this directory over HTTP or HTTPS, and set `artifactMirror` in the cluster"
+                + " file to its URL.");
       }
       return ExitCode.DONE;
     }
@@ -156,36 +129,27 @@ public final class BundleCommand {
       description = "Check every cached file of bundles and add-ons against its checksum.")
   static final class Verify extends ClusterCommand {
 
-    Verify(Session session) {
-      super(session);
-    }
-
     @Override
     public Integer call() {
       List<Problem> problems = new ArrayList<>();
-      List<Bundle> bundles = cached(session);
+      List<Bundle> bundles = cached(session());
       bundles.forEach(bundle -> problems.addAll(bundle.verify()));
-      List<AddonFiles> addons = cachedAddons(session);
+      List<AddonFiles> addons = cachedAddons(session());
       addons.forEach(files -> problems.addAll(files.verify()));
       int addonFiles = addons.stream().mapToInt(files -> files.artifacts().size()).sum();
       if (options.json()) {
-        session
-            .terminal()
+        terminal()
             .showJson(
                 new BundleJson.Verified(
                     bundles.size(), problems.stream().map(Problem::toString).toList()));
       } else {
-        problems.forEach(problem -> session.terminal().show(problem.report()));
-        session
-            .terminal()
-            .show(
-                "Verified %s%s and found %s."
-                    .formatted(
-                        Counts.of(bundles.size(), "bundle"),
-                        addons.isEmpty()
-                            ? ""
-                            : " and " + Counts.of(addonFiles, "add-on file") + ",",
-                        Counts.of(problems.size(), "problem")));
+        problems.forEach(problem -> show(problem.report()));
+        show(
+            "Verified %s%s and found %s."
+                .formatted(
+                    Counts.of(bundles.size(), "bundle"),
+                    addons.isEmpty() ? "" : " and " + Counts.of(addonFiles, "add-on file") + ",",
+                    Counts.of(problems.size(), "problem")));
       }
       return problems.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
     }
@@ -196,37 +160,31 @@ public final class BundleCommand {
     @Option(names = "--addons", description = "List the cached files of add-ons instead.")
     boolean addons;
 
-    ListBundles(Session session) {
-      super(session);
-    }
-
     @Override
     public Integer call() {
       if (addons) {
-        printAddons(cachedAddons(session).stream().map(BundleJson.Addon::of).toList());
+        printAddons(cachedAddons(session()).stream().map(BundleJson.Addon::of).toList());
       } else {
-        print(session, options, cached(session));
+        print(session(), options, cached(session()));
       }
       return ExitCode.DONE;
     }
 
     private void printAddons(List<BundleJson.Addon> all) {
       if (options.json()) {
-        session.terminal().showJson(all);
+        terminal().showJson(all);
       } else if (all.isEmpty()) {
-        session.terminal().tell("There are no files of add-ons in the cache.");
+        tell("There are no files of add-ons in the cache.");
       } else {
         int width = all.stream().mapToInt(addon -> addon.name().length()).max().orElseThrow();
         for (BundleJson.Addon addon : all) {
-          session
-              .terminal()
-              .show(
-                  String.format(
-                      Locale.ROOT,
-                      "%-" + width + "s %6.1f MB  %s",
-                      addon.name(),
-                      addon.bytes() / 1e6,
-                      addon.directory()));
+          show(
+              String.format(
+                  Locale.ROOT,
+                  "%-" + width + "s %6.1f MB  %s",
+                  addon.name(),
+                  addon.bytes() / 1e6,
+                  addon.directory()));
         }
       }
     }

@@ -2,8 +2,6 @@ package dev.mainstay.cli.commands;
 
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.CertificateText;
 import dev.mainstay.cluster.certificates.CertificateList;
 import dev.mainstay.model.Failure;
@@ -21,27 +19,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** The {@code certs} group of commands. */
+@Command(
+    name = "certs",
+    description = "List and renew certificates and kubeconfigs, and rotate the CAs.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {CertsCommand.ListAll.class, CertsCommand.Renew.class, RotateCaCommand.class})
 public final class CertsCommand {
-  private CertsCommand() {}
-
-  public static CommandLine commands(Session session) {
-    CommandLine line = new CommandLine(new Group());
-    line.addSubcommand(new ListAll(session));
-    line.addSubcommand(new Renew(session));
-    line.addSubcommand(new RotateCaCommand(session));
-    return line;
-  }
-
-  @Command(
-      name = "certs",
-      description = "List and renew certificates and kubeconfigs, and rotate the CAs.",
-      synopsisSubcommandLabel = "COMMAND")
-  static final class Group {}
 
   @Command(
       name = "list",
@@ -58,20 +45,15 @@ public final class CertsCommand {
                 + " printing the list. Use - for standard output.")
     @Nullable Path metrics;
 
-    ListAll(Session session) {
-      super(session);
-    }
-
     @Override
     public Integer call() throws Exception {
-      ManagedCluster cluster = options.cluster(session);
+      ManagedCluster cluster = options.cluster();
       CertificateList list = new StatusOperation(cluster).certificates();
       Path file = metrics;
-      Terminal terminal = session.terminal();
       if (file != null) {
         String text = CertificateText.metrics(cluster.spec(), list);
         if (file.toString().equals("-")) {
-          terminal.out().print(text);
+          terminal().out().print(text);
         } else {
           try {
             // the collector may read it at any moment
@@ -84,10 +66,9 @@ public final class CertsCommand {
           }
         }
       } else {
-        terminal.show(
-            options.json() ? Json.text(CertificatesJson.of(list)) : CertificateText.table(list));
+        show(options.json() ? Json.text(CertificatesJson.of(list)) : CertificateText.table(list));
       }
-      return terminal.exitCodeWithout(list.unreachable());
+      return terminal().exitCodeWithout(list.unreachable());
     }
   }
 
@@ -112,16 +93,11 @@ public final class CertsCommand {
                 + " included, because the kubelets rotate them automatically.")
     boolean all;
 
-    Renew(Session session) {
-      super(session);
-    }
-
     @Override
     public Integer call() throws Exception {
       Optional<Duration> span = span();
-      ManagedCluster cluster = options.cluster(session);
       return options.run(
-          session, cluster, all ? RenewOperation.all(cluster) : RenewOperation.due(cluster, span));
+          cluster -> all ? RenewOperation.all(cluster) : RenewOperation.due(cluster, span));
     }
 
     private Optional<Duration> span() {

@@ -2,9 +2,7 @@ package dev.mainstay.cli.commands;
 
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cli.terminal.Terminal;
-import dev.mainstay.cluster.servers.ServerError;
+import dev.mainstay.features.servers.ServerError;
 import dev.mainstay.operations.CheckOperation;
 import dev.mainstay.operations.json.CheckJson;
 import picocli.CommandLine.Command;
@@ -17,27 +15,18 @@ public final class CheckCommand extends ClusterCommand {
   @Option(names = "--file-only", description = "Validate the file without connecting to any host.")
   boolean fileOnly;
 
-  public CheckCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     CheckOperation.Result result =
         fileOnly
-            ? CheckOperation.file(options.validate(session))
-            : CheckOperation.fileAndHosts(
-                options.read(session), spec -> options.cluster(session, spec));
-    Terminal terminal = session.terminal();
+            ? CheckOperation.file(options.validate())
+            : CheckOperation.fileAndHosts(options.read(), options::cluster);
     if (options.json()) {
-      terminal.showJson(CheckJson.of(result));
+      terminal().showJson(CheckJson.of(result));
     } else {
-      options
-          .mode(session)
-          .shown(result.problems())
-          .forEach(problem -> terminal.show(problem.report()));
+      options.mode().shown(result.problems()).forEach(problem -> show(problem.report()));
       if (result.exitCode() == ExitCode.DONE) {
-        terminal.show(
+        show(
             fileOnly
                     || result.problems().stream()
                         .anyMatch(problem -> problem.code() == ServerError.SERVER_MISSING)

@@ -1,20 +1,15 @@
 package dev.mainstay.cli.commands;
 
+import dev.mainstay.cli.options.SessionCommand;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "completion",
@@ -24,7 +19,7 @@ import picocli.CommandLine.Spec;
       "In bash and zsh: source <(mainstay completion bash)",
       "In fish: mainstay completion fish | source"
     })
-public final class CompletionCommand implements Callable<Integer> {
+public final class CompletionCommand extends SessionCommand {
   /** The supported shells. */
   enum Shell {
     bash,
@@ -35,19 +30,10 @@ public final class CompletionCommand implements Callable<Integer> {
   @Parameters(paramLabel = "SHELL", description = "bash, zsh or fish.")
   Shell shell = Shell.bash;
 
-  @Spec @Nullable CommandSpec spec;
-
-  private final Session session;
-
-  public CompletionCommand(Session session) {
-    this.session = session;
-  }
-
   @Override
   public Integer call() {
-    CommandLine program = Objects.requireNonNull(spec).root().commandLine();
-    session
-        .terminal()
+    CommandLine program = commandSpec.root().commandLine();
+    terminal()
         .out()
         .print(
             shell == Shell.fish

@@ -5,8 +5,6 @@ import dev.mainstay.cli.options.MergeOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.options.UserOptions;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.terminal.UntilStopped;
 import dev.mainstay.cli.text.ConnectText;
 import dev.mainstay.cluster.access.Credentials;
@@ -51,26 +49,22 @@ public final class ConnectCommand extends ClusterCommand {
   @Mixin UserOptions user = new UserOptions();
   @Mixin MergeOptions merging = new MergeOptions();
 
-  public ConnectCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     ConnectOperation.Request request =
         new ConnectOperation.Request(
             user.wish(),
             new OpenEndpoint.Wish(port(), ssh),
-            merging.file(session),
+            merging.file(session()),
             merging.manner());
-    ManagedCluster cluster = options.cluster(session);
-    try (UntilStopped stop = new UntilStopped(session.terminal(), Thread.currentThread())) {
+    ManagedCluster cluster = options.cluster();
+    try (UntilStopped stop = new UntilStopped(terminal(), Thread.currentThread())) {
       try {
         new ConnectOperation(cluster, request).run(new View(cluster.spec().name(), request, stop));
       } catch (Failure failure) {
         if (stop.isAsked()) {
           // the process is exiting, so Main will not get to print it
-          session.terminal().tell(failure.report());
+          tell(failure.report());
           stop.endWith(failure.exitCode());
         }
         throw failure;
@@ -92,7 +86,6 @@ public final class ConnectCommand extends ClusterCommand {
 
   /** Prints the endpoint and the changes of its masters, and waits for Ctrl-C. */
   private final class View implements ConnectOperation.Listener {
-    private final Terminal terminal = session.terminal();
     private final CountDownLatch announced = new CountDownLatch(1);
     private final ClusterName cluster;
     private final ConnectOperation.Request request;
@@ -109,26 +102,27 @@ public final class ConnectCommand extends ClusterCommand {
       stop.serve();
       request
           .user()
-          .ifPresent(wish -> UserOptions.tell(terminal.err(), credentials, wish, session.clock()));
+          .ifPresent(
+              wish -> UserOptions.tell(terminal().err(), credentials, wish, session().clock()));
     }
 
     @Override
     public void serve(ConnectOperation.Connection connection) throws InterruptedException {
       Optional<Path> mergedInto = request.mergeInto().map(KubeconfigFile::path);
       if (options.json()) {
-        terminal.show(Json.line(AccessJson.of(connection, mergedInto)));
+        show(Json.line(AccessJson.of(connection, mergedInto)));
       } else {
-        terminal.tell(ConnectText.opened(cluster, connection));
+        tell(ConnectText.opened(cluster, connection));
         mergedInto.ifPresent(file ->
-            terminal.tell(
+            tell(
                 "While this command runs, %s has the context %s."
                     .formatted(file, connection.kubeconfig().currentContext())));
-        terminal.show("export KUBECONFIG=" + Shell.word(connection.file().toString()));
+        show("export KUBECONFIG=" + Shell.word(connection.file().toString()));
       }
       announced.countDown();
       if (!stop.await(
-          connection.credentials().clientCertificate().left(session.clock().instant()))) {
-        terminal.tell(
+          connection.credentials().clientCertificate().left(session().clock().instant()))) {
+        tell(
             "The certificate in "
                 + connection.file()
                 + " has expired. Restart this command to get a new one.");
@@ -145,15 +139,15 @@ public final class ConnectCommand extends ClusterCommand {
         return;
       }
       if (options.json()) {
-        terminal.show(Json.line(AccessJson.of(change, session.clock().instant())));
+        show(Json.line(AccessJson.of(change, session().clock().instant())));
       } else {
-        terminal.tell(ConnectText.changed(change));
+        tell(ConnectText.changed(change));
       }
     }
 
     @Override
     public void note(Message message) {
-      terminal.tell(message);
+      tell(message);
     }
   }
 }

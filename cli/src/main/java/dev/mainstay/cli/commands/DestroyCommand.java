@@ -3,7 +3,6 @@ package dev.mainstay.cli.commands;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.LossOptions;
 import dev.mainstay.cli.options.Usage;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.servers.DestroyOperation;
 import dev.mainstay.operations.servers.DestroyRequest;
@@ -39,10 +38,6 @@ public final class DestroyCommand extends ClusterCommand {
 
   @Mixin LossOptions losses = new LossOptions();
 
-  public DestroyCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     if (backup && noBackup) {
@@ -58,7 +53,7 @@ public final class DestroyCommand extends ClusterCommand {
             losses.accepted(),
             abandonVolumes,
             Optional.empty());
-    ManagedCluster cluster = options.cluster(session, options.spec(session));
-    return options.runDestructive(session, cluster, new DestroyOperation(cluster, request));
+    ManagedCluster cluster = options.cluster(options.spec());
+    return options.runDestructive(cluster, new DestroyOperation(cluster, request));
   }
 }

@@ -1,23 +1,21 @@
 package dev.mainstay.cli.commands;
 
 import dev.mainstay.cli.options.ClusterCommand;
+import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.DrillProgress;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.OnInterrupt;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.DrillPage;
 import dev.mainstay.cli.text.DrillText;
 import dev.mainstay.cli.text.NodeDownChart;
 import dev.mainstay.cli.text.NodeDownText;
-import dev.mainstay.cluster.drill.Drill;
-import dev.mainstay.cluster.drill.DrillReport;
-import dev.mainstay.cluster.drill.nodedown.NodeDownPlan;
-import dev.mainstay.cluster.drill.nodedown.NodeDownReport;
 import dev.mainstay.cluster.steps.CommonSteps;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.features.drill.Drill;
+import dev.mainstay.features.drill.DrillReport;
+import dev.mainstay.features.drill.nodedown.NodeDownPlan;
+import dev.mainstay.features.drill.nodedown.NodeDownReport;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.GeneralError;
 import dev.mainstay.operations.DrillOperation;
 import dev.mainstay.operations.DrillRequest;
 import dev.mainstay.operations.json.DrillJson;
@@ -90,10 +88,6 @@ public final class DrillCommand extends ClusterCommand {
               + " You must power the node on again.")
   boolean fence;
 
-  public DrillCommand(Session session) {
-    super(session);
-  }
-
   /** The report of any drill in its formats. {@code chartType} is a file extension. */
   private record Rendered(
       Instant began,
@@ -115,14 +109,13 @@ public final class DrillCommand extends ClusterCommand {
     DrillRequest request =
         DrillRequest.parse(fault, Optional.ofNullable(name), lasts == null ? "20s" : lasts);
     if (fence || url != null) {
-      throw new Failure.Usage(
-          GeneralError.USAGE, "--fence and --url apply only to node-down", "Remove the option.");
+      throw Usage.error("--fence and --url apply only to node-down", "Remove the option.");
     }
-    ManagedCluster cluster = options.cluster(session);
+    ManagedCluster cluster = options.cluster();
     DrillOperation operation = new DrillOperation(cluster);
-    session.terminal().tell("Checking that the cluster can tolerate this fault.");
+    tell("Checking that the cluster can tolerate this fault.");
     Drill drill = operation.plan(request.fault(), request.target(), request.duration());
-    options.confirmByName(session, cluster.spec(), DrillRequest.danger(drill));
+    options.confirmByName(cluster.spec(), DrillRequest.danger(drill));
     return run(
         cluster,
         (progress, stop) -> {
@@ -141,12 +134,12 @@ public final class DrillCommand extends ClusterCommand {
     NodeDownPlan.Choices choices =
         DrillRequest.parseNodeDown(
             Optional.ofNullable(name), Optional.ofNullable(lasts), Optional.ofNullable(url), fence);
-    ManagedCluster cluster = options.cluster(session);
+    ManagedCluster cluster = options.cluster();
     DrillOperation operation = new DrillOperation(cluster);
-    session.terminal().tell("Checking that the cluster can tolerate this fault.");
+    tell("Checking that the cluster can tolerate this fault.");
     NodeDownPlan plan = operation.planNodeDown(choices);
-    session.terminal().err().println(NodeDownText.plan(plan));
-    options.confirmByName(session, cluster.spec(), NodeDownText.danger(plan));
+    tell(NodeDownText.plan(plan));
+    options.confirmByName(cluster.spec(), NodeDownText.danger(plan));
     return run(
         cluster,
         (progress, stop) -> {
@@ -166,12 +159,12 @@ public final class DrillCommand extends ClusterCommand {
     // fail before the fault if the report cannot be saved
     Path folder = Files.createDirectories(cluster.home().drills());
     StopSignal stop = new StopSignal();
-    DrillProgress progress = new DrillProgress(session.terminal(), options.mode(session).live());
+    DrillProgress progress = new DrillProgress(terminal(), options.mode().live());
     try (OnInterrupt _ =
         new OnInterrupt(
             stop, () -> progress.say("Stopping after the fault is reverted."), HEALING)) {
       Rendered report = drill.run(progress, stop);
-      tell(report, folder);
+      publish(report, folder);
       return report.broken().isEmpty()
           ? ExitCode.DONE
           : stop.isRequested() ? ExitCode.INTERRUPTED : report.broken().getFirst().exitCode();
@@ -179,23 +172,20 @@ public final class DrillCommand extends ClusterCommand {
   }
 
   /** Prints it before it is kept: a full disk takes no measurement away. */
-  private void tell(Rendered report, Path folder) throws IOException {
+  private void publish(Rendered report, Path folder) throws IOException {
     String markdown = report.markdown();
     String json = report.json() + "\n";
-    Terminal terminal = session.terminal();
-    terminal.out().print(options.json() ? json : markdown);
-    terminal.out().flush();
+    terminal().out().print(options.json() ? json : markdown);
+    terminal().out().flush();
     String stem = CommonSteps.TIME.format(report.began()) + "-" + fault;
     Files.writeString(folder.resolve(stem + ".md"), markdown);
     Files.writeString(folder.resolve(stem + ".json"), json);
     Files.writeString(folder.resolve(stem + "." + report.chartType()), report.chart());
-    terminal
-        .err()
-        .println(
-            "The report is saved as "
-                + folder.resolve(stem)
-                + ".md, .json and ."
-                + report.chartType()
-                + ".");
+    tell(
+        "The report is saved as "
+            + folder.resolve(stem)
+            + ".md, .json and ."
+            + report.chartType()
+            + ".");
   }
 }

@@ -3,7 +3,6 @@ package dev.mainstay.cli.commands;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.FenceOperation;
 import dev.mainstay.operations.FencingControl;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -41,10 +40,6 @@ public final class FenceCommand extends ClusterCommand {
   @Option(names = "--resume", description = "End that pause.")
   boolean resume;
 
-  public FenceCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     if (acknowledge && node.isEmpty()) {
@@ -54,10 +49,10 @@ public final class FenceCommand extends ClusterCommand {
       throw Usage.error(
           "specify either a node, --pause or --resume", "For example: fence w1, or fence --pause.");
     }
-    ManagedCluster cluster = options.cluster(session);
+    ManagedCluster cluster = options.cluster();
     FencingControl control = new FencingControl(cluster);
     if (pause) {
-      control.pause(session.userAndTime());
+      control.pause(session().userAndTime());
       return done("paused", "Automatic fencing is paused.");
     }
     if (resume) {
@@ -68,14 +63,14 @@ public final class FenceCommand extends ClusterCommand {
       control.acknowledge(node);
       return done("acknowledged", node + " no longer counts toward failover.fence.maxNodes.");
     }
-    return options.run(session, cluster, new FenceOperation(cluster, node));
+    return options.run(cluster, new FenceOperation(cluster, node));
   }
 
   private int done(String result, String text) {
-    if (options.mode(session).json()) {
-      session.terminal().showJson(Map.of("fencing", result));
+    if (options.mode().json()) {
+      terminal().showJson(Map.of("fencing", result));
     } else {
-      session.terminal().show(text);
+      show(text);
     }
     return ExitCode.DONE;
   }

@@ -6,8 +6,6 @@ import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.SshOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.Counts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
@@ -53,13 +51,9 @@ public final class InitCommand extends ClusterCommand {
 
   @Mixin SshOptions ssh = new SshOptions();
 
-  public InitCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    Path file = options.clusterFile(session);
+    Path file = options.clusterFile();
     InitOperation init = new InitOperation(file);
     if (provider != null && fromCluster != null) {
       throw Usage.conflict("--provider", "--from-cluster");
@@ -69,10 +63,7 @@ public final class InitCommand extends ClusterCommand {
     }
     if (fromCluster != null) {
       SshOptions.requireHost("--from-cluster", fromCluster);
-      show(
-          file,
-          init.writeFromCluster(
-              fromCluster, ssh.spec(), known -> options.hosts(session, known), session.home()));
+      show(file, init.writeFromCluster(fromCluster, ssh.spec(), options::hosts, session().home()));
       return ExitCode.DONE;
     }
     if (ssh.areGiven()) {
@@ -83,33 +74,30 @@ public final class InitCommand extends ClusterCommand {
     if (provider == null) {
       init.writeTemplate();
     } else {
-      init.writeForProvider(provider, settings, session.home());
+      init.writeForProvider(provider, settings, session().home());
     }
-    session
-        .terminal()
-        .show(
-            options.json()
-                ? Json.text(InitJson.of(file))
-                : Message.of(
-                    "Wrote %s.\n    %s. Then run %s, %s and %s.",
-                    file,
-                    provider == null
-                        ? "Enter the addresses of your hosts"
-                        : "Choose a name that no other cluster in this account has",
-                    mainstay("check"),
-                    mainstay("plan"),
-                    mainstay("apply")));
+    show(
+        options.json()
+            ? Json.text(InitJson.of(file))
+            : Message.of(
+                "Wrote %s.\n    %s. Then run %s, %s and %s.",
+                file,
+                provider == null
+                    ? "Enter the addresses of your hosts"
+                    : "Choose a name that no other cluster in this account has",
+                mainstay("check"),
+                mainstay("plan"),
+                mainstay("apply")));
     return ExitCode.DONE;
   }
 
   private void show(Path file, InitOperation.Recovered recovered) {
     ClusterSpec spec = recovered.spec();
-    Terminal terminal = session.terminal();
     if (options.json()) {
-      terminal.showJson(InitJson.of(file, spec));
+      terminal().showJson(InitJson.of(file, spec));
       return;
     }
-    terminal.show(
+    show(
         "Wrote %s for cluster %s with %s and %s."
             .formatted(
                 file,
@@ -117,11 +105,11 @@ public final class InitCommand extends ClusterCommand {
                 Counts.of(spec.masters().size(), "master"),
                 Counts.of(spec.workers().size(), "worker")));
     if (!recovered.missingFiles().isEmpty()) {
-      terminal.show(
+      show(
           "    The stored configuration does not include these files: %s. Put them beside the cluster file. You can copy the files that the API server uses from %s on a master."
               .formatted(String.join(", ", recovered.missingFiles()), ApiServerFlags.FOLDER));
     }
-    terminal.show(
+    show(
         Message.of(
             "    Next, run %s. It asks you to confirm the SSH host keys of the other hosts, and"
                 + " should report no changes.",

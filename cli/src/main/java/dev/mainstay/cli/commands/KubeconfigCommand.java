@@ -7,7 +7,6 @@ import dev.mainstay.cli.options.MergeOptions;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.options.UserOptions;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cluster.access.Kubeconfig;
 import dev.mainstay.cluster.access.KubeconfigFile;
 import dev.mainstay.cluster.access.SignUser;
@@ -43,10 +42,6 @@ public final class KubeconfigCommand extends ClusterCommand {
 
   private boolean hasSharedAddress;
 
-  public KubeconfigCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     Optional<SignUser.Wish> wish = user.wish();
@@ -56,8 +51,8 @@ public final class KubeconfigCommand extends ClusterCommand {
           "--out cannot be combined with --merge",
           "To merge into a particular file, pass `--merge --into FILE`.");
     }
-    Optional<KubeconfigFile> into = merging.file(session);
-    ManagedCluster cluster = options.cluster(session);
+    Optional<KubeconfigFile> into = merging.file(session());
+    ManagedCluster cluster = options.cluster();
     hasSharedAddress = !cluster.spec().endpoints().equals(EndpointSpec.NONE);
     KubeconfigOperation operation = new KubeconfigOperation(cluster, wish);
     KubeconfigOperation.Issued issued =
@@ -65,7 +60,7 @@ public final class KubeconfigCommand extends ClusterCommand {
             ? merge(operation, into.get())
             : file == null ? print(operation) : write(operation, file);
     wish.ifPresent(asked ->
-        UserOptions.tell(session.terminal().err(), issued.credentials(), asked, session.clock()));
+        UserOptions.tell(terminal().err(), issued.credentials(), asked, session().clock()));
     return ExitCode.DONE;
   }
 
@@ -73,9 +68,9 @@ public final class KubeconfigCommand extends ClusterCommand {
       throws InterruptedException {
     KubeconfigOperation.Issued issued = operation.issue();
     if (options.json()) {
-      session.terminal().showJson(issued.kubeconfig().document());
+      terminal().showJson(issued.kubeconfig().document());
     } else {
-      session.terminal().out().print(issued.text());
+      terminal().out().print(issued.text());
     }
     return issued;
   }
@@ -84,9 +79,9 @@ public final class KubeconfigCommand extends ClusterCommand {
       throws InterruptedException {
     KubeconfigOperation.Issued issued = operation.writeTo(file);
     if (options.json()) {
-      session.terminal().showJson(AccessJson.of(file, issued.credentials()));
+      terminal().showJson(AccessJson.of(file, issued.credentials()));
     } else {
-      session.terminal().tell("Wrote " + file + ".");
+      tell("Wrote " + file + ".");
       suggest("--kubeconfig " + file, issued);
     }
     return issued;
@@ -97,18 +92,16 @@ public final class KubeconfigCommand extends ClusterCommand {
     KubeconfigOperation.Merged merged = operation.mergeInto(into, merging.manner());
     Kubeconfig kubeconfig = merged.issued().kubeconfig();
     if (options.json()) {
-      session.terminal().showJson(AccessJson.of(into.path(), merged));
+      terminal().showJson(AccessJson.of(into.path(), merged));
     } else {
-      session
-          .terminal()
-          .tell(
-              "%s The contexts of this cluster are %s. The current context is %s."
-                  .formatted(
-                      merged.result().changed()
-                          ? "Merged into " + into.path() + "."
-                          : into.path() + " is already up to date.",
-                      String.join(", ", kubeconfig.contexts()),
-                      merged.result().current()));
+      tell(
+          "%s The contexts of this cluster are %s. The current context is %s."
+              .formatted(
+                  merged.result().changed()
+                      ? "Merged into " + into.path() + "."
+                      : into.path() + " is already up to date.",
+                  String.join(", ", kubeconfig.contexts()),
+                  merged.result().current()));
       suggest(
           "--kubeconfig " + into.path() + " --context " + kubeconfig.currentContext(),
           merged.issued());
@@ -120,18 +113,16 @@ public final class KubeconfigCommand extends ClusterCommand {
     // a user may have no permission to list nodes
     String request = issued.credentials().person().isPresent() ? "auth whoami" : "get nodes";
     if (hasSharedAddress) {
-      session.terminal().tell("Try: kubectl %s %s".formatted(kubectlOptions, request));
+      tell("Try: kubectl %s %s".formatted(kubectlOptions, request));
       return;
     }
-    session
-        .terminal()
-        .tell(
-            Message.of(
-                """
-                    Try: kubectl %s %s
-                A context that is named after a master points to that master. The remaining context works only on the cluster's nodes.
-                For an endpoint that fails over between masters, run %s.\
-                """,
-                kubectlOptions, request, mainstay("connect")));
+    tell(
+        Message.of(
+            """
+                Try: kubectl %s %s
+            A context that is named after a master points to that master. The remaining context works only on the cluster's nodes.
+            For an endpoint that fails over between masters, run %s.\
+            """,
+            kubectlOptions, request, mainstay("connect")));
   }
 }

@@ -3,8 +3,6 @@ package dev.mainstay.cli.commands;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Since;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cluster.logs.LogQuery;
 import dev.mainstay.cluster.logs.Logs;
 import dev.mainstay.operations.diagnosis.LogsOperation;
@@ -66,14 +64,10 @@ public final class LogsCommand extends ClusterCommand {
 
   private boolean hasShown;
 
-  public LogsCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    Instant start = since == null ? Instant.EPOCH : Since.parse(since, session.clock().instant());
-    ManagedCluster cluster = options.cluster(session);
+    Instant start = since == null ? Instant.EPOCH : Since.parse(since, session().clock().instant());
+    ManagedCluster cluster = options.cluster();
     LogQuery query =
         LogQuery.of(
             cluster.spec(),
@@ -86,13 +80,11 @@ public final class LogsCommand extends ClusterCommand {
     }
     Logs logs = new LogsOperation(cluster).read(query);
     if (options.json()) {
-      session.terminal().showJson(LogsJson.of(logs));
+      terminal().showJson(LogsJson.of(logs));
     } else if (logs.lines().isEmpty() && logs.failures().isEmpty()) {
-      session
-          .terminal()
-          .tell(
-              "No log lines were found in this period. If the component should be running, check"
-                  + " the log of the kubelet.");
+      tell(
+          "No log lines were found in this period. If the component should be running, check"
+              + " the log of the kubelet.");
     } else {
       show(logs);
     }
@@ -101,16 +93,14 @@ public final class LogsCommand extends ClusterCommand {
 
   /** Returns false if the output was closed. */
   private boolean show(Logs logs) {
-    Terminal terminal = session.terminal();
     LogsJson.of(logs)
         .lines()
-        .forEach(line -> terminal.out().println(options.json() ? Json.line(line) : line));
-    boolean isOpen = !terminal.out().checkError(); // which also flushes
+        .forEach(line -> terminal().out().println(options.json() ? Json.line(line) : line));
+    boolean isOpen = !terminal().out().checkError(); // which also flushes
     if (logs.isTruncated() && (hasShown || (since != null && tail == null))) {
-      terminal.tell(
-          "Some lines were left out, because there are too many. Name a node and a component.");
+      tell("Some lines were left out, because there are too many. Name a node and a component.");
     }
-    terminal.report(logs.failures());
+    terminal().report(logs.failures());
     hasShown = true;
     return isOpen;
   }

@@ -4,13 +4,13 @@ import dev.mainstay.cli.options.ApplyOptions;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.SearchOptions;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.text.FileDiffText;
 import dev.mainstay.cli.text.PlanText;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.ApplyRequest;
 import dev.mainstay.operations.json.PlanJson;
 import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.run.Preview;
 import dev.mainstay.operations.run.Proposal;
 import java.time.Duration;
 import java.util.List;
@@ -35,38 +35,29 @@ public final class PlanCommand extends ClusterCommand {
               + " shown once, and secrets are hidden.")
   boolean diff;
 
-  public PlanCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     ApplyRequest request = apply.request(List.of());
     ManagedCluster cluster =
-        search
-            .run(session, options.withoutServers(session, options.spec(session)), request)
-            .cluster();
+        search.run(session(), options.withoutServers(options.spec()), request).cluster();
     ApplyOperation operation = new ApplyOperation(cluster, request);
-    ApplyOperation.PlanWithDiff planned =
-        diff ? operation.planWithDiff() : new ApplyOperation.PlanWithDiff(operation.plan());
+    Preview planned = diff ? operation.planWithDiff() : new Preview(operation.plan());
     Proposal proposal = planned.proposal();
     Map<String, Duration> usual = cluster.runs().usualDurations();
     if (options.json()) {
       PlanJson json = PlanJson.of(proposal, usual);
-      session.terminal().showJson(diff ? json.with(planned.files()) : json);
+      terminal().showJson(diff ? json.with(planned.files()) : json);
     } else {
-      session
-          .terminal()
-          .show(
-              proposal.plan().isEmpty()
-                  ? proposal.wording().nothingToDo()
-                  : PlanText.of(
-                      proposal.plan(), proposal.spec().poolsByNode(), usual, options.verbose));
+      show(
+          proposal.plan().isEmpty()
+              ? proposal.wording().nothingToDo()
+              : PlanText.of(
+                  proposal.plan(), proposal.spec().poolsByNode(), usual, options.verbose));
       if (diff && !proposal.plan().isEmpty()) {
-        session.terminal().show("\n" + FileDiffText.of(planned.files(), options.verbose));
+        show("\n" + FileDiffText.of(planned.files(), options.verbose));
       }
     }
-    options.view(session, cluster).planned(proposal);
+    options.view(cluster).planned(proposal);
     return !proposal.plan().isEmpty()
         ? ExitCode.CHANGES_PENDING
         : proposal.unreachable().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;

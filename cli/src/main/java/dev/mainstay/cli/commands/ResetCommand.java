@@ -1,7 +1,6 @@
 package dev.mainstay.cli.commands;
 
 import dev.mainstay.cli.options.ClusterCommand;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.ResetOperation;
 import dev.mainstay.operations.run.ManagedCluster;
 import picocli.CommandLine.Command;
@@ -13,14 +12,10 @@ import picocli.CommandLine.Command;
             + " backups on the masters.")
 public final class ResetCommand extends ClusterCommand {
 
-  public ResetCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    ManagedCluster cluster = options.cluster(session);
-    options.confirmByName(session, cluster.spec(), ResetOperation.danger(cluster.spec()));
-    return options.view(session, cluster).run(new ResetOperation(cluster), false);
+    ManagedCluster cluster = options.cluster();
+    options.confirmByName(cluster.spec(), ResetOperation.danger(cluster.spec()));
+    return options.view(cluster).run(new ResetOperation(cluster), false);
   }
 }

@@ -2,10 +2,8 @@ package dev.mainstay.cli.commands;
 
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cluster.rotation.RotationRequest;
 import dev.mainstay.operations.RotateCaOperation;
-import dev.mainstay.operations.run.ManagedCluster;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,10 +34,6 @@ final class RotateCaCommand extends ClusterCommand {
       description = "Also replace the key that signs service account tokens.")
   boolean serviceAccountKey;
 
-  RotateCaCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws Exception {
     if (rollBack && (keepOldCa || serviceAccountKey)) {
@@ -49,10 +43,7 @@ final class RotateCaCommand extends ClusterCommand {
         rollBack
             ? RotationRequest.Goal.ROLL_BACK
             : keepOldCa ? RotationRequest.Goal.KEEP_OLD_CA : RotationRequest.Goal.FINISH;
-    ManagedCluster cluster = options.cluster(session);
     return options.runDestructive(
-        session,
-        cluster,
-        new RotateCaOperation(cluster, new RotationRequest(goal, serviceAccountKey)));
+        cluster -> new RotateCaOperation(cluster, new RotationRequest(goal, serviceAccountKey)));
   }
 }

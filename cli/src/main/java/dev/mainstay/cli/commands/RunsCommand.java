@@ -2,7 +2,6 @@ package dev.mainstay.cli.commands;
 
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.engine.Runs;
 import dev.mainstay.operations.RunHistory;
 import dev.mainstay.operations.json.RunJson;
@@ -11,52 +10,39 @@ import dev.mainstay.operations.run.Operation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The {@code runs} group of commands. */
+@Command(
+    name = "runs",
+    description =
+        "List, show and resume the runs that were started from this machine. A run is one"
+            + " execution of a command that changes the cluster, such as apply.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      RunsCommand.ListRuns.class,
+      RunsCommand.ShowRun.class,
+      RunsCommand.ResumeRun.class
+    })
 public final class RunsCommand {
   private static final String NONE = "No runs are recorded on this machine.";
-
-  private RunsCommand() {}
-
-  public static CommandLine commands(Session session) {
-    CommandLine line = new CommandLine(new Group());
-    line.addSubcommand(new ListRuns(session));
-    line.addSubcommand(new ShowRun(session));
-    line.addSubcommand(new ResumeRun(session));
-    return line;
-  }
-
-  @Command(
-      name = "runs",
-      description =
-          "List, show and resume the runs that were started from this machine. A run is one"
-              + " execution of a command that changes the cluster, such as apply.",
-      synopsisSubcommandLabel = "COMMAND")
-  static final class Group {}
 
   @Command(name = "list", description = "List the recorded runs, oldest first.")
   static final class ListRuns extends ClusterCommand {
 
-    ListRuns(Session session) {
-      super(session);
-    }
-
     @Override
     public Integer call() {
-      List<Runs.Run> runs = new RunHistory(options.cluster(session)).list();
+      List<Runs.Run> runs = new RunHistory(options.cluster()).list();
       if (options.json()) {
-        session.terminal().showJson(runs.stream().map(RunJson::brief).toList());
+        terminal().showJson(runs.stream().map(RunJson::brief).toList());
         return ExitCode.DONE;
       }
       if (runs.isEmpty()) {
-        session.terminal().err().println(NONE);
+        tell(NONE);
       }
       for (Runs.Run run : runs) {
-        session
-            .terminal()
+        terminal()
             .out()
             .printf(
                 Locale.ROOT,
@@ -79,21 +65,16 @@ public final class RunsCommand {
         description = "The ID of the run (default: the last run).")
     String id = "last";
 
-    ShowRun(Session session) {
-      super(session);
-    }
-
     @Override
     public Integer call() {
-      Runs.Run run = new RunHistory(options.cluster(session)).find(id);
+      Runs.Run run = new RunHistory(options.cluster()).find(id);
       if (options.json()) {
-        session.terminal().showJson(RunJson.detailed(run));
+        terminal().showJson(RunJson.detailed(run));
         return ExitCode.DONE;
       }
-      session.terminal().show(run.id() + "  " + run.result() + "  " + RunHistory.owner(run));
+      show(run.id() + "  " + run.result() + "  " + RunHistory.owner(run));
       for (Runs.RunStep step : run.steps()) {
-        session
-            .terminal()
+        terminal()
             .out()
             .printf(
                 Locale.ROOT,
@@ -115,29 +96,22 @@ public final class RunsCommand {
               + " inspects the hosts and performs the remaining steps.")
   static final class ResumeRun extends ClusterCommand {
 
-    ResumeRun(Session session) {
-      super(session);
-    }
-
     @Override
     public Integer call() throws Exception {
-      ManagedCluster cluster = options.cluster(session);
+      ManagedCluster cluster = options.cluster();
       RunHistory history = new RunHistory(cluster);
       Optional<Runs.Run> unfinished = history.unfinished();
       if (unfinished.isEmpty()) {
-        session
-            .terminal()
-            .err()
-            .println(
-                history.list().isEmpty()
-                    ? NONE
-                    : "The last run succeeded, so there is nothing to resume.");
+        tell(
+            history.list().isEmpty()
+                ? NONE
+                : "The last run succeeded, so there is nothing to resume.");
         return ExitCode.DONE;
       }
       Runs.Run last = unfinished.get();
       Operation operation = history.resume(last);
-      session.terminal().tell("Resuming run " + last.id() + " (" + last.result() + ").");
-      return options.run(session, cluster, operation);
+      tell("Resuming run " + last.id() + " (" + last.result() + ").");
+      return options.run(cluster, operation);
     }
   }
 }

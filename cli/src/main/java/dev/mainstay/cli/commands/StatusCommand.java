@@ -2,7 +2,6 @@ package dev.mainstay.cli.commands;
 
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.text.StatusText;
 import dev.mainstay.cli.text.StatusWatch;
 import dev.mainstay.cluster.status.ClusterStatus;
@@ -34,13 +33,9 @@ public final class StatusCommand extends ClusterCommand {
               + " you pass --no-color.")
   boolean watch;
 
-  public StatusCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    ManagedCluster cluster = options.cluster(session, options.spec(session));
+    ManagedCluster cluster = options.cluster(options.spec());
     StatusOperation operation = new StatusOperation(cluster);
     ClusterStatus status =
         watch ? operation.watch(new Watch(cluster)) : show(cluster, operation.show());
@@ -57,15 +52,15 @@ public final class StatusCommand extends ClusterCommand {
         .outdatedFile()
         .filter(warning ->
             status.problems().stream().map(Problem::code).noneMatch(warning.code()::equals))
-        .ifPresent(warning -> session.terminal().tell(warning.report()));
+        .ifPresent(warning -> tell(warning.report()));
   }
 
   private ClusterStatus show(ManagedCluster cluster, ClusterStatus status) {
     warnOfOutdatedFile(cluster, status);
     if (options.json()) {
-      session.terminal().showJson(StatusJson.of(status, session.clock().instant()));
+      terminal().showJson(StatusJson.of(status, session().clock().instant()));
     } else {
-      session.terminal().show(StatusText.of(status, session.clock(), options.verbose));
+      show(StatusText.of(status, session().clock(), options.verbose));
     }
     return status;
   }
@@ -87,12 +82,12 @@ public final class StatusCommand extends ClusterCommand {
       if (isFirst) {
         warnOfOutdatedFile(cluster, sample.status());
       }
-      PrintStream out = session.terminal().out();
+      PrintStream out = terminal().out();
       List<String> changes = view.look(sample.status(), sample.latencies(), sample.at());
       if (options.json()) {
         out.println(Json.line(StatusJson.of(sample)));
-      } else if (options.mode(session).live()) {
-        out.print(CLEAR + screen(sample, session.terminal().rows()));
+      } else if (options.mode().live()) {
+        out.print(CLEAR + screen(sample, terminal().rows()));
       } else if (isFirst) {
         out.print(screen(sample, Integer.MAX_VALUE));
       } else {

@@ -3,7 +3,6 @@ package dev.mainstay.cli.commands;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Since;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Version;
 import dev.mainstay.cluster.support.KnownSecrets;
 import dev.mainstay.model.ProblemSummary;
@@ -39,15 +38,11 @@ public final class SupportBundleCommand extends ClusterCommand {
           "Include logs since a duration or a time, as for `mainstay logs` (default: 24h).")
   String since = "24h";
 
-  public SupportBundleCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    Instant now = session.clock().instant().truncatedTo(ChronoUnit.SECONDS);
+    Instant now = session().clock().instant().truncatedTo(ChronoUnit.SECONDS);
     Instant start = Since.parse(since, now);
-    ManagedCluster cluster = options.cluster(session);
+    ManagedCluster cluster = options.cluster();
     Path file =
         out != null
             ? out
@@ -55,13 +50,12 @@ public final class SupportBundleCommand extends ClusterCommand {
                 "%s-support-%s.zip"
                     .formatted(cluster.spec().name(), now.toString().replaceAll("[-:]", "")));
     Supplier<KnownSecrets> secrets =
-        () -> new KnownSecrets(cluster.spec(), session.environment(), options.loginSecrets());
-    session.terminal().tell("Collecting the status and the logs.");
+        () -> new KnownSecrets(cluster.spec(), session().environment(), options.loginSecrets());
+    tell("Collecting the status and the logs.");
     SupportBundleOperation.Result result =
         new SupportBundleOperation(cluster, secrets, Version.text()).write(file, start);
     if (options.json()) {
-      session
-          .terminal()
+      terminal()
           .showJson(
               new SupportBundleJson(
                   file.toString(),
@@ -69,16 +63,14 @@ public final class SupportBundleCommand extends ClusterCommand {
                   result.nodes(),
                   ProblemJson.of(result.problems())));
     } else {
-      session.terminal().report(ProblemSummary.of(result.problems()));
-      session
-          .terminal()
-          .show(
-              "Wrote %s (%d kB) with %d of %d nodes. It has names and addresses, so review it before you share it."
-                  .formatted(
-                      file,
-                      Math.ceilDiv(result.bytes(), 1000),
-                      result.nodes().size(),
-                      cluster.spec().nodes().size()));
+      terminal().report(ProblemSummary.of(result.problems()));
+      show(
+          "Wrote %s (%d kB) with %d of %d nodes. It has names and addresses, so review it before you share it."
+              .formatted(
+                  file,
+                  Math.ceilDiv(result.bytes(), 1000),
+                  result.nodes().size(),
+                  cluster.spec().nodes().size()));
     }
     return ExitCode.DONE;
   }

@@ -3,8 +3,6 @@ package dev.mainstay.cli.commands;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.cli.terminal.OnInterrupt;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.VerifyText;
 import dev.mainstay.cluster.verify.Verification;
 import dev.mainstay.engine.StopSignal;
@@ -20,22 +18,17 @@ import picocli.CommandLine.Command;
             + " and a volume. Needs no registry, and deletes its pods. Exits with 11 unless all"
             + " checks pass.")
 public final class VerifyCommand extends ClusterCommand {
-  public VerifyCommand(Session session) {
-    super(session);
-  }
 
   @Override
   public Integer call() throws InterruptedException {
-    VerifyOperation operation = new VerifyOperation(options.cluster(session));
-    Terminal terminal = session.terminal();
+    VerifyOperation operation = new VerifyOperation(options.cluster());
     StopSignal stop = new StopSignal();
-    try (OnInterrupt _ =
-        new OnInterrupt(stop, () -> terminal.tell("Stopping."), Duration.ofMinutes(2))) {
-      Verification result = operation.run(stop, options.json() ? _ -> {} : terminal::tell);
+    try (OnInterrupt _ = new OnInterrupt(stop, () -> tell("Stopping."), Duration.ofMinutes(2))) {
+      Verification result = operation.run(stop, options.json() ? _ -> {} : terminal()::tell);
       if (options.json()) {
-        terminal.showJson(VerifyJson.of(result));
+        terminal().showJson(VerifyJson.of(result));
       } else {
-        terminal.show(VerifyText.of(result));
+        show(VerifyText.of(result));
       }
       return result.passed() ? ExitCode.DONE : ExitCode.DEGRADED;
     }

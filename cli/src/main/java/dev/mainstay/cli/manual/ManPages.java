@@ -25,14 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** Writes a man page for each command from its help text. {@code ./package} runs it. */
-public final class ManPages {
-  private final String version;
-  private final Instant date;
-
-  private ManPages(String version, Instant date) {
-    this.version = version;
-    this.date = date;
-  }
+public record ManPages(String version, Instant date) {
 
   /**
    * Writes them.

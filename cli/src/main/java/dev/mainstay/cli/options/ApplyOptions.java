@@ -1,11 +1,10 @@
 package dev.mainstay.cli.options;
 
-import dev.mainstay.cluster.changes.PlanChanges;
-import dev.mainstay.cluster.volumes.VolumeHandling;
+import dev.mainstay.cluster.changes.RunOptions;
+import dev.mainstay.cluster.gate.VolumeHandling;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.GoDuration;
 import dev.mainstay.operations.ApplyRequest;
-import dev.mainstay.operations.NodeOptions;
+import dev.mainstay.operations.apply.NodeOptions;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -93,30 +92,24 @@ public final class ApplyOptions {
     if (moveVolumes && abandonVolumes) {
       throw Usage.conflict("--move-volumes", "--abandon-volumes");
     }
-    Duration timeout =
-        GoDuration.parse(drainTimeout)
-            .filter(Duration::isPositive)
-            .orElseThrow(() ->
-                Usage.error(
-                    "--drain-timeout: \"" + drainTimeout + "\" is not a duration",
-                    "Use a value such as 90s, 5m or 1h."));
+    Duration timeout = Usage.timeout("--drain-timeout", drainTimeout);
     return new ApplyRequest(
-        new PlanChanges.Wishes(
-                NodeOptions.parse("--replace", replace),
-                timeout,
-                NodeOptions.parse("--reboot", reboot))
+        RunOptions.NONE
+            .replacing(NodeOptions.parse("--replace", replace))
+            .drainingFor(timeout)
+            .rebooting(NodeOptions.parse("--reboot", reboot))
             .handlingVolumes(
                 moveVolumes
                     ? VolumeHandling.MOVE
                     : abandonVolumes ? VolumeHandling.ABANDON : VolumeHandling.DEFAULT)
             .acceptingLosses(losses.accepted())
-            .rebooting(rebootRequired)
+            .rebootingIfRequired(rebootRequired)
             .updatingEveryOs(updateOs.contains(EVERY_NODE))
             .updatingOs(
                 NodeOptions.parse(
                     "--update-os",
-                    updateOs.stream().filter(name -> !name.equals(EVERY_NODE)).toList())),
-        NodeOptions.parse("--remove", remove),
-        only);
+                    updateOs.stream().filter(name -> !name.equals(EVERY_NODE)).toList()))
+            .removing(NodeOptions.parse("--remove", remove))
+            .onlyPhases(only));
   }
 }

@@ -60,14 +60,13 @@ public final class BundleChoice {
   /** Reads the cluster file if the user named one or if the default file is valid. */
   public Chosen resolve(Session session, GlobalOptions options) {
     Optional<KubernetesVersion> named = Optional.ofNullable(text).map(BundleChoice::parse);
-    Path file = options.clusterFile(session);
+    Path file = options.clusterFile();
     if (file.equals(new GlobalOptions().file) && !isClusterFile(session, file)) {
       return new Chosen(
           plainSupply(session), named.orElse(KubernetesVersion.DEFAULT), Optional.empty());
     }
     ClusterSpec spec = GlobalOptions.validSpec(read(session, file));
-    return new Chosen(
-        options.bundles(session, spec), named.orElse(spec.kubernetes()), Optional.of(spec));
+    return new Chosen(options.bundles(spec), named.orElse(spec.kubernetes()), Optional.of(spec));
   }
 
   /** Bundles without the mirrors, versions and lock file of a cluster file. */

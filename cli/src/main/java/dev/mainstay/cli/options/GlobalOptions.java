@@ -34,8 +34,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Mutable (filled by picocli): the options that every command has. */
 public final class GlobalOptions {
@@ -98,8 +101,15 @@ public final class GlobalOptions {
               + " checkout while the provider is down.")
   @Nullable String masterAddress;
 
+  @Spec(Spec.Target.MIXEE)
+  CommandSpec command = CommandSpec.create();
+
   private @Nullable SshUser user;
   private final List<Secret> loginSecrets = new CopyOnWriteArrayList<>();
+
+  private Session session() {
+    return SessionCommand.sessionOf(command);
+  }
 
   public boolean json() {
     return format == Format.json;
@@ -110,10 +120,12 @@ public final class GlobalOptions {
    *
    * @throws Failure.InvalidFile if it is that of a playground which does not exist
    */
-  public Path clusterFile(Session session) {
-    if (playground == null) {
-      return file;
-    }
+  public Path clusterFile() {
+    return playground == null ? file : fileOfPlayground(session(), playground);
+  }
+
+  /** The cluster file of a playground, which must exist. */
+  public static Path fileOfPlayground(Session session, String playground) {
     Path its =
         Playground.of(PlaygroundHome.ofUser(session.environment()), playground).clusterFile();
     if (!Files.exists(its)) {
@@ -130,17 +142,17 @@ public final class GlobalOptions {
    *
    * @throws Failure.InvalidFile with every problem
    */
-  public ClusterSpec spec(Session session) {
+  public ClusterSpec spec() {
     if (playground != null && !file.equals(Path.of(USUAL_FILE))) {
-      session
+      session()
           .terminal()
           .tell(
               "Ignoring -f %s, because --playground %s has its own cluster file."
                   .formatted(file, playground));
     }
-    ClusterFile.Decoded decoded = read(session);
+    ClusterFile.Decoded decoded = read();
     ClusterSpec spec = validSpec(decoded);
-    session.terminal().report(decoded.problems());
+    session().terminal().report(decoded.problems());
     return spec;
   }
 
@@ -157,30 +169,30 @@ public final class GlobalOptions {
   }
 
   /** Reads the cluster file and resolves the names of its nodes, which may need a login. */
-  public ClusterFile.Decoded read(Session session) {
-    Path path = clusterFile(session);
+  public ClusterFile.Decoded read() {
+    Path path = clusterFile();
     return ClusterFile.read(
         path,
-        session.home(),
+        session().home(),
         (cluster, queries) ->
             new NodeNames(
                     path,
-                    user(session).destinations(),
+                    user().destinations(),
                     Optional.of(home -> {
                       home.keepOutOfGit();
-                      return hosts(session, new KnownHosts(home.knownHosts()));
+                      return hosts(new KnownHosts(home.knownHosts()));
                     }))
                 .resolve(cluster, queries));
   }
 
   /** The same without contacting a host. A name that cannot be resolved is only a warning. */
-  public ClusterFile.Decoded validate(Session session) {
-    Path path = clusterFile(session);
+  public ClusterFile.Decoded validate() {
+    Path path = clusterFile();
     return ClusterFile.validate(
         path,
-        session.home(),
+        session().home(),
         (cluster, queries) ->
-            new NodeNames(path, SshPrompts.destinations(session), Optional.empty())
+            new NodeNames(path, SshPrompts.destinations(session()), Optional.empty())
                 .resolve(cluster, queries));
   }
 
@@ -188,27 +200,23 @@ public final class GlobalOptions {
    * The cluster that the cluster file describes, with a warning if that is outdated; throws as
    * {@link #spec} does.
    */
-  public ManagedCluster cluster(Session session) {
-    ManagedCluster cluster = cluster(session, spec(session));
+  public ManagedCluster cluster() {
+    ManagedCluster cluster = cluster(spec());
     new AutopilotControl(cluster)
         .outdatedFile()
-        .ifPresent(warning -> session.terminal().tell(warning.report()));
+        .ifPresent(warning -> session().terminal().tell(warning.report()));
     return cluster;
   }
 
-  public ManagedCluster cluster(Session session, ClusterSpec spec) {
-    return LocateNodes.of(withoutServers(session, spec), Duration.ZERO);
+  public ManagedCluster cluster(ClusterSpec spec) {
+    return LocateNodes.of(withoutServers(spec), Duration.ZERO);
   }
 
   /** The cluster before the servers of its groups are known. */
-  public ManagedCluster withoutServers(Session session, ClusterSpec spec) {
+  public ManagedCluster withoutServers(ClusterSpec spec) {
     ManagedCluster cluster =
         new ManagedCluster(
-            clusterFile(session),
-            spec,
-            known -> hosts(session, known),
-            bundles(session, spec).forPlans(),
-            session.clock());
+            clusterFile(), spec, this::hosts, bundles(spec).forPlans(), session().clock());
     if (masterAddress != null) {
       LocateNodes.through(cluster, masterAddress);
       masterAddress = null;
@@ -217,38 +225,49 @@ public final class GlobalOptions {
   }
 
   /** Bundles as the cluster file and its lock file specify them. */
-  public BundleSupply bundles(Session session, ClusterSpec spec) {
-    return BundleSupply.of(
-        clusterFile(session), spec, session.environment(), new BundleView(session));
+  public BundleSupply bundles(ClusterSpec spec) {
+    return BundleSupply.of(clusterFile(), spec, session().environment(), new BundleView(session()));
   }
 
-  public OutputMode mode(Session session) {
-    return new OutputMode(json(), verbose, session.terminal().colour() && !noColor && !json());
+  public OutputMode mode() {
+    return new OutputMode(json(), verbose, session().terminal().colour() && !noColor && !json());
   }
 
   /**
    * Runs {@code operation} and returns its exit code. On a terminal it asks first, unless --yes was
    * given.
    */
-  public int run(Session session, ManagedCluster cluster, Operation operation)
-      throws InterruptedException {
-    return view(session, cluster).run(operation, !yes && session.terminal().interactive());
+  public int run(ManagedCluster cluster, Operation operation) throws InterruptedException {
+    return view(cluster).run(operation, !yes && session().terminal().interactive());
   }
 
   /** As {@link #run}, for an operation that destroys data: without a terminal it requires --yes. */
-  public int runDestructive(Session session, ManagedCluster cluster, Operation operation)
+  public int runDestructive(ManagedCluster cluster, Operation operation)
       throws InterruptedException {
-    return view(session, cluster).run(operation, !yes);
+    return view(cluster).run(operation, !yes);
   }
 
-  public RunView view(Session session, ManagedCluster cluster) {
+  /** Runs an operation on the cluster of the cluster file. */
+  public int run(Function<ManagedCluster, Operation> operation) throws InterruptedException {
+    ManagedCluster cluster = cluster();
+    return run(cluster, operation.apply(cluster));
+  }
+
+  /** Runs a destructive operation on the cluster of the cluster file. */
+  public int runDestructive(Function<ManagedCluster, Operation> operation)
+      throws InterruptedException {
+    ManagedCluster cluster = cluster();
+    return runDestructive(cluster, operation.apply(cluster));
+  }
+
+  public RunView view(ManagedCluster cluster) {
     return new RunView(
-        session.terminal(), mode(session), cluster, yes ? Approval.AUTOMATIC : Approval.UNATTENDED);
+        session().terminal(), mode(), cluster, yes ? Approval.AUTOMATIC : Approval.UNATTENDED);
   }
 
   /** Connections that verify the {@code known} host keys and ask about unknown ones. */
-  public Hosts hosts(Session session, KnownHosts known) {
-    return new MinaHosts(known, user(session));
+  public Hosts hosts(KnownHosts known) {
+    return new MinaHosts(known, user());
   }
 
   /** The sudo password and the passphrases that logins have used so far. */
@@ -257,12 +276,12 @@ public final class GlobalOptions {
   }
 
   /** Created once, so that a command asks for each password once. */
-  private SshUser user(Session session) {
+  private SshUser user() {
     if (user == null) {
-      SshPrompts prompts = new SshPrompts(session, yes);
+      SshPrompts prompts = new SshPrompts(session(), yes);
       user =
           new SshUser(
-              SshPrompts.destinations(session),
+              SshPrompts.destinations(session()),
               acceptNewHostKeys ? prompts.acceptNewHostKeys() : prompts::trustsHostKey,
               key -> remember(prompts.passphrase(key)),
               remember(prompts.sudoPassword(askSudoPassword)));
@@ -276,9 +295,9 @@ public final class GlobalOptions {
   }
 
   /** Returns only if the user types the name of the cluster or has passed --yes. */
-  public void confirmByName(Session session, ClusterSpec spec, String danger) {
+  public void confirmByName(ClusterSpec spec, String danger) {
     if (!yes) {
-      session.terminal().confirmByName(spec.name(), danger);
+      session().terminal().confirmByName(spec.name(), danger);
     }
   }
 }

@@ -1,6 +1,6 @@
 package dev.mainstay.cli.options;
 
-import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.gate.Loss;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Option;

@@ -1,9 +1,9 @@
 package dev.mainstay.cli.terminal;
 
 import dev.mainstay.cli.text.DrillText;
-import dev.mainstay.cluster.drill.ProxyChange;
-import dev.mainstay.cluster.drill.RunDrill;
-import dev.mainstay.cluster.drill.RunDrill.View;
+import dev.mainstay.features.drill.ProxyChange;
+import dev.mainstay.features.drill.RunDrill;
+import dev.mainstay.features.drill.RunDrill.View;
 import dev.mainstay.model.NodeName;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package dev.mainstay.cli.text;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.adoption.AdoptionReport;
+import dev.mainstay.features.adoption.AdoptionReport;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.ProblemSummary;

@@ -1,7 +1,7 @@
 package dev.mainstay.cli.text;
 
 import dev.mainstay.cluster.causes.Causes;
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.Message;

@@ -10,7 +10,6 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -101,12 +100,8 @@ public final class CertificateText {
     head(text, "mainstay_certificates_listed_seconds", "When the certificates were listed.");
     text.append(
         "mainstay_certificates_listed_seconds{cluster=\"%s\"} %d%n"
-            .formatted(cluster, seconds(list.at())));
+            .formatted(cluster, list.at().getEpochSecond()));
     return text.toString();
-  }
-
-  private static long seconds(Instant instant) {
-    return instant.getEpochSecond();
   }
 
   private static void head(StringBuilder text, String metric, String help) {

@@ -1,10 +1,10 @@
 package dev.mainstay.cli.text;
 
-import dev.mainstay.cluster.drill.DrillReport;
-import dev.mainstay.cluster.drill.DrillReport.NodeReport;
-import dev.mainstay.cluster.drill.DrillReport.Round;
-import dev.mainstay.cluster.drill.NodeFigures.Moments;
-import dev.mainstay.cluster.drill.Sample;
+import dev.mainstay.features.drill.DrillReport;
+import dev.mainstay.features.drill.DrillReport.NodeReport;
+import dev.mainstay.features.drill.DrillReport.Round;
+import dev.mainstay.features.drill.NodeFigures.Moments;
+import dev.mainstay.features.drill.Sample;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package dev.mainstay.cli.text;
 
-import dev.mainstay.cluster.drill.DrillReport;
-import dev.mainstay.cluster.drill.DrillReport.NodeReport;
-import dev.mainstay.cluster.drill.DrillReport.Round;
-import dev.mainstay.cluster.drill.NodeFigures;
+import dev.mainstay.features.drill.DrillReport;
+import dev.mainstay.features.drill.DrillReport.NodeReport;
+import dev.mainstay.features.drill.DrillReport.Round;
+import dev.mainstay.features.drill.NodeFigures;
 import dev.mainstay.model.Failure;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

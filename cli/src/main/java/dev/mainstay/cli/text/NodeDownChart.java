@@ -1,7 +1,7 @@
 package dev.mainstay.cli.text;
 
-import dev.mainstay.cluster.drill.nodedown.Impact;
-import dev.mainstay.cluster.drill.nodedown.NodeDownReport;
+import dev.mainstay.features.drill.nodedown.Impact;
+import dev.mainstay.features.drill.nodedown.NodeDownReport;
 import java.time.Duration;
 import java.util.stream.IntStream;
 

@@ -1,8 +1,8 @@
 package dev.mainstay.cli.text;
 
-import dev.mainstay.cluster.drill.nodedown.Impact;
-import dev.mainstay.cluster.drill.nodedown.NodeDownPlan;
-import dev.mainstay.cluster.drill.nodedown.NodeDownReport;
+import dev.mainstay.features.drill.nodedown.Impact;
+import dev.mainstay.features.drill.nodedown.NodeDownPlan;
+import dev.mainstay.features.drill.nodedown.NodeDownReport;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import java.net.URL;

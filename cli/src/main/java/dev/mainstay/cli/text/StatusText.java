@@ -26,10 +26,6 @@ public final class StatusText {
 
   private StatusText() {}
 
-  private static long days(Instant expiry, Clock clock) {
-    return Duration.between(clock.instant(), expiry).toDays();
-  }
-
   /** The report; a summary for a large cluster, unless {@code everyNode} is set. */
   public static Message of(ClusterStatus status, Clock clock, boolean everyNode) {
     StringBuilder text = new StringBuilder();
@@ -172,6 +168,6 @@ public final class StatusText {
   }
 
   private static String certificates(Optional<Instant> expiry, Clock clock) {
-    return expiry.map(end -> days(end, clock) + " days").orElse("-");
+    return expiry.map(end -> Duration.between(clock.instant(), end).toDays() + " days").orElse("-");
   }
 }

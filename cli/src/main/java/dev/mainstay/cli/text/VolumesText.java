@@ -1,8 +1,8 @@
 package dev.mainstay.cli.text;
 
-import dev.mainstay.cluster.volumes.Sizes;
-import dev.mainstay.cluster.volumes.backup.VolumeBackups;
-import dev.mainstay.cluster.volumes.status.VolumeList;
+import dev.mainstay.features.volumes.Sizes;
+import dev.mainstay.features.volumes.backup.VolumeBackups;
+import dev.mainstay.features.volumes.status.VolumeList;
 import dev.mainstay.model.Message;
 import java.util.stream.Collectors;
 

@@ -36,6 +36,7 @@ final class ErrorMessages {
     sources =
         new JavaSources(files.stream().filter(file -> file.toString().endsWith(".java")).toList());
     sources.calls().forEach(this::readCall);
+    sources.calls().forEach(this::readValueCheck);
     sources.calls().forEach(this::readScriptAdvice);
     for (Path file : files) {
       if (file.toString().endsWith(".sh")) {
@@ -80,6 +81,28 @@ final class ErrorMessages {
         } else {
           add(texts.get(0), texts.get(1), texts.get(2));
         }
+      }
+    }
+  }
+
+  /**
+   * Reads the checks of YamlFile, {@code (value, test, code, text -> what, advice)}, and of
+   * Section, {@code duration(key, test, text -> what, advice)}.
+   */
+  private void readValueCheck(TreePath call) {
+    List<? extends Tree> arguments = JavaSources.arguments(call.getLeaf());
+    boolean isDuration =
+        arguments.size() == 4 && JavaSources.name(call.getLeaf()).equals("duration");
+    if (!isDuration
+        && (arguments.size() != 5 || !JavaSources.name(call.getLeaf()).matches("text|parsed"))) {
+      return;
+    }
+    String code = isDuration ? "INVALID_DURATION" : JavaSources.name(arguments.get(2));
+    Tree function = arguments.get(arguments.size() - 2);
+    Tree what = function instanceof LambdaExpressionTree lambda ? lambda.getBody() : function;
+    for (Wording wording : contexts(call)) {
+      for (List<String> texts : wording.variants(call, List.of(what, arguments.getLast()))) {
+        add(code, Wording.UNKNOWN + ": " + texts.get(0), texts.get(1));
       }
     }
   }

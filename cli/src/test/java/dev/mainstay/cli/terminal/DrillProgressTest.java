@@ -3,8 +3,8 @@ package dev.mainstay.cli.terminal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cli.Captured;
-import dev.mainstay.cluster.drill.ProxyChange;
-import dev.mainstay.cluster.drill.RunDrill.View;
+import dev.mainstay.features.drill.ProxyChange;
+import dev.mainstay.features.drill.RunDrill.View;
 import dev.mainstay.model.NodeName;
 import java.nio.file.Path;
 import java.time.Duration;

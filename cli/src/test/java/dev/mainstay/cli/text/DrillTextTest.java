@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cli.Example;
 import dev.mainstay.cli.Golden;
-import dev.mainstay.cluster.drill.Drill;
-import dev.mainstay.cluster.drill.DrillReport;
-import dev.mainstay.cluster.drill.Fault;
-import dev.mainstay.cluster.drill.NodeFigures;
-import dev.mainstay.cluster.drill.NodeFigures.Moments;
-import dev.mainstay.cluster.drill.ProxyChange;
-import dev.mainstay.cluster.drill.Sample;
+import dev.mainstay.features.drill.Drill;
+import dev.mainstay.features.drill.DrillReport;
+import dev.mainstay.features.drill.Fault;
+import dev.mainstay.features.drill.NodeFigures;
+import dev.mainstay.features.drill.NodeFigures.Moments;
+import dev.mainstay.features.drill.ProxyChange;
+import dev.mainstay.features.drill.Sample;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
@@ -71,7 +71,8 @@ final class DrillTextTest {
                 List.of(
                     new DrillReport.NodeReport(
                         WORKER, NodeFigures.of(samples, changes, moments), samples)),
-                broken)),
+                broken,
+                Optional.empty())),
         broken);
   }
 

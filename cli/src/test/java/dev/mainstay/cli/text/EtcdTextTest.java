@@ -41,6 +41,7 @@ final class EtcdTextTest {
           3,
           3321888,
           "5".repeat(64),
+          Optional.empty(),
           Optional.empty());
 
   private static Row row(String node, Role role, boolean healthy, long lag) {

@@ -7,6 +7,7 @@ import dev.mainstay.cli.Captured;
 import dev.mainstay.cli.Example;
 import dev.mainstay.cli.Golden;
 import dev.mainstay.cli.commands.playground.PlaygroundCommand;
+import dev.mainstay.cluster.causes.Causes;
 import dev.mainstay.cluster.certificates.Certificate;
 import dev.mainstay.cluster.certificates.CertificateList;
 import dev.mainstay.cluster.certificates.CertificateList.State;
@@ -211,7 +212,8 @@ public final class JsonTest {
                     true,
                     List.of(new ClusterStatus.BackendStatus("m1", true)),
                     "current",
-                    Optional.of(Instant.parse("2027-11-23T07:00:00Z"))),
+                    Optional.of(Instant.parse("2027-11-23T07:00:00Z")),
+                    Optional.empty()),
                 new ClusterStatus.NodeStatus(
                     "m2",
                     "master",
@@ -222,6 +224,7 @@ public final class JsonTest {
                     false,
                     List.of(),
                     "unknown",
+                    Optional.empty(),
                     Optional.empty()),
                 new ClusterStatus.NodeStatus(
                     "w1",
@@ -235,15 +238,18 @@ public final class JsonTest {
                         new ClusterStatus.BackendStatus("m1", true),
                         new ClusterStatus.BackendStatus("m2", false)),
                     "old",
-                    Optional.of(Instant.parse("2026-11-24T06:00:00Z")))),
+                    Optional.of(Instant.parse("2026-11-24T06:00:00Z")),
+                    Optional.empty())),
             List.of(
                 Problem.error(
                     Example.EXAMPLE,
                     "m2",
                     "nothing listens on 10.77.0.12:22",
                     "is sshd running there?"),
-                Problem.warning(
-                    Example.EXAMPLE, "w1", "hosts block is old", "run mainstay apply")));
+                Problem.warning(Example.EXAMPLE, "w1", "hosts block is old", "run mainstay apply")),
+            List.of(),
+            List.of(),
+            Causes.NONE);
     Golden.check(
         "json/status.json", Json.text(StatusJson.of(status, Captured.CLOCK.instant())) + "\n");
     Golden.check("text/status.txt", StatusText.of(status, Captured.CLOCK, false) + "\n");
@@ -340,7 +346,10 @@ public final class JsonTest {
             List.of(),
             List.of(
                 Problem.error(
-                    Example.EXAMPLE, "demo", "there is no cluster yet", "run mainstay apply")));
+                    Example.EXAMPLE, "demo", "there is no cluster yet", "run mainstay apply")),
+            List.of(),
+            List.of(),
+            Causes.NONE);
     Golden.check(
         "json/status-down.json", Json.text(StatusJson.of(status, Captured.CLOCK.instant())) + "\n");
     Golden.check("text/status-down.txt", StatusText.of(status, Captured.CLOCK, false) + "\n");

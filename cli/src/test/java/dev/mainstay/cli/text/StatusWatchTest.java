@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cli.Example;
 import dev.mainstay.cli.Golden;
+import dev.mainstay.cluster.causes.Causes;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.ClusterStatus.BackendStatus;
 import dev.mainstay.cluster.status.ClusterStatus.Etcd;
@@ -45,6 +46,7 @@ final class StatusWatchTest {
         true,
         List.of(backends),
         "current",
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -61,7 +63,10 @@ final class StatusWatchTest {
             node("m1", true, up("m1")),
             node("m2", true, up("m2")),
             node("w1", true, up("m2"), up("m1"))),
-        List.of());
+        List.of(),
+        List.of(),
+        List.of(),
+        Causes.NONE);
   }
 
   private static ClusterStatus dying() {
@@ -78,7 +83,10 @@ final class StatusWatchTest {
                 Example.EXAMPLE,
                 "m2.demo.internal",
                 "its etcd member is not healthy",
-                "run mainstay apply")));
+                "run mainstay apply")),
+        List.of(),
+        List.of(),
+        Causes.NONE);
   }
 
   @Test
@@ -138,7 +146,15 @@ final class StatusWatchTest {
       many.add(node("w" + i, i != 57, up("m1"), up("m2")));
     }
     ClusterStatus status =
-        new ClusterStatus(JsonTest.spec(), State.DEGRADED, healthy().etcd(), many, List.of());
+        new ClusterStatus(
+            JsonTest.spec(),
+            State.DEGRADED,
+            healthy().etcd(),
+            many,
+            List.of(),
+            List.of(),
+            List.of(),
+            Causes.NONE);
     Map<String, Duration> latencies = new java.util.HashMap<>();
     many.forEach(one -> latencies.put(one.name(), Duration.ofMillis(2)));
     assertThat(watch.screen(status, latencies, AT, ROWS))
@@ -159,7 +175,15 @@ final class StatusWatchTest {
       problems.add(Problem.error(Example.EXAMPLE, "w" + i, "does not answer", ""));
     }
     ClusterStatus status =
-        new ClusterStatus(JsonTest.spec(), State.DEGRADED, dying().etcd(), nodes, problems);
+        new ClusterStatus(
+            JsonTest.spec(),
+            State.DEGRADED,
+            dying().etcd(),
+            nodes,
+            problems,
+            List.of(),
+            List.of(),
+            Causes.NONE);
     List<String> changed = watch.look(status, Map.of(), AT);
     for (int rows : new int[] {10, 11, 12, 16, 24, 25, 50, 100}) {
       assertThat(watch.screen(status, Map.of(), AT, rows).lines())
@@ -188,6 +212,7 @@ final class StatusWatchTest {
             true,
             List.of(),
             "current",
+            Optional.empty(),
             Optional.empty());
     ClusterStatus mixed =
         new ClusterStatus(
@@ -195,7 +220,10 @@ final class StatusWatchTest {
             State.DEGRADED,
             new Etcd(1, 1, "m1", 0),
             List.of(node("m1", true), node("m2", true), behind),
-            List.of());
+            List.of(),
+            List.of(),
+            List.of(),
+            Causes.NONE);
     assertThat(StatusText.of(mixed, Clock.fixed(AT, ZoneOffset.UTC), false))
         .contains("Kubernetes v1.35.12 and v1.36.3 ");
   }

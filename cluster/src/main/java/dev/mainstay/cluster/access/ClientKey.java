@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.access;
 
+import dev.mainstay.controller.http.Tls;
 import dev.mainstay.ssh.Secret;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +10,6 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
@@ -80,10 +79,7 @@ final class ClientKey {
    */
   boolean isCertified(byte[] certificate, UserIdentity person) {
     try {
-      X509Certificate x509 =
-          (X509Certificate)
-              CertificateFactory.getInstance("X.509")
-                  .generateCertificate(new ByteArrayInputStream(certificate));
+      X509Certificate x509 = Tls.certificate(certificate);
       X500Name subject = X500Name.getInstance(x509.getSubjectX500Principal().getEncoded());
       return x509.getPublicKey().equals(pair.getPublic())
           && values(subject, BCStyle.CN).equals(List.of(person.user()))

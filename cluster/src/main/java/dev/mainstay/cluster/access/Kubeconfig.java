@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.access;
 
+import dev.mainstay.cluster.api.OrderedMap;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.EndpointSpec;
 import dev.mainstay.model.NodeName;
@@ -81,10 +82,8 @@ public record Kubeconfig(Map<String, Object> document) {
   }
 
   private static Map<String, Object> server(String hostAndPort, Credentials credentials) {
-    Map<String, Object> cluster = new LinkedHashMap<>();
-    cluster.put("server", "https://" + hostAndPort);
-    cluster.put("certificate-authority-data", credentials.authority());
-    return cluster;
+    return OrderedMap.of(
+        "server", "https://" + hostAndPort, "certificate-authority-data", credentials.authority());
   }
 
   /**
@@ -143,24 +142,20 @@ public record Kubeconfig(Map<String, Object> document) {
   }
 
   private static Map<String, Object> mark(ClusterSpec spec, Credentials credentials) {
-    Map<String, Object> mark = new LinkedHashMap<>();
-    mark.put("cluster", spec.name().value());
-    mark.put("authority", credentials.authorityId());
-    return mark;
+    return OrderedMap.of("cluster", spec.name().value(), "authority", credentials.authorityId());
   }
 
   private static Map<String, Object> entry(Credentials credentials) {
-    Map<String, Object> user = new LinkedHashMap<>();
-    user.put("client-certificate-data", credentials.certificate());
-    user.put("client-key-data", credentials.keyText());
-    return user;
+    return OrderedMap.of(
+        "client-certificate-data",
+        credentials.certificate(),
+        "client-key-data",
+        credentials.keyText());
   }
 
   private static Map<String, Object> context(
       String name, String cluster, String user, Map<String, Object> mark) {
-    Map<String, Object> context = new LinkedHashMap<>();
-    context.put("cluster", cluster);
-    context.put("user", user);
+    Map<String, Object> context = OrderedMap.of("cluster", cluster, "user", user);
     return named(name, "context", context, mark);
   }
 
@@ -171,10 +166,7 @@ public record Kubeconfig(Map<String, Object> document) {
     // a copy: one object in several places would be written as an anchor and its aliases
     extension.put("extension", new LinkedHashMap<>(mark));
     value.put("extensions", List.of(extension));
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("name", name);
-    entry.put(kind, value);
-    return entry;
+    return OrderedMap.of("name", name, kind, value);
   }
 
   @Override

@@ -25,18 +25,12 @@ import java.util.stream.Collectors;
  * Opens a local endpoint that forwards to all masters. It connects directly to the masters that are
  * reachable, and through SSH to the others.
  */
-public final class OpenEndpoint {
+public record OpenEndpoint(Hosts hosts) {
   /** Of the apiserver, on every master. */
   public static final int API_PORT = 6443;
 
   /** A handshake and an answer of /readyz, each at its slowest. */
   private static final Duration FIRST_LOOK = Duration.ofMillis(4500);
-
-  private final Hosts hosts;
-
-  public OpenEndpoint(Hosts hosts) {
-    this.hosts = hosts;
-  }
 
   /**
    * The options of an endpoint.

@@ -24,7 +24,7 @@ import tools.jackson.databind.ObjectMapper;
  * only their expiry limits them. The key is generated on the control machine and stays there. The
  * signing request goes to the cluster's signer through the first master whose API accepts it.
  */
-public final class SignUser {
+public record SignUser(Hosts hosts, SecureRandom random) {
   /**
    * Kubernetes' own least (https://kubernetes.io/docs/reference/kubernetes-api, expirationSeconds).
    */
@@ -34,14 +34,6 @@ public final class SignUser {
   public static final Duration LONGEST = Duration.ofDays(365);
 
   private static final Duration DEADLINE = Duration.ofMinutes(2);
-
-  private final RemoteScripts remote;
-  private final SecureRandom random;
-
-  public SignUser(Hosts hosts, SecureRandom random) {
-    this.remote = new RemoteScripts(hosts);
-    this.random = random;
-  }
 
   /**
    * The user and the validity of a certificate. A validity that the cluster does not support is a
@@ -93,13 +85,14 @@ public final class SignUser {
   private String ask(NodeSpec master, String request, Wish wish) throws InterruptedException {
     // its own at each master: what one that died began may still be there
     String name = "mainstay-" + HexFormat.of().toHexDigits(random.nextLong());
-    return remote.feed(
-        master,
-        "signing a certificate for " + wish.person().user(),
-        "access/sign-user",
-        Secret.of(manifest(name, request, wish)),
-        List.of(name),
-        DEADLINE);
+    return new RemoteScripts(hosts)
+        .feed(
+            master,
+            "signing a certificate for " + wish.person().user(),
+            "access/sign-user",
+            Secret.of(manifest(name, request, wish)),
+            List.of(name),
+            DEADLINE);
   }
 
   private static String manifest(String name, String request, Wish wish) {

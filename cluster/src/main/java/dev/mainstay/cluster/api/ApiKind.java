@@ -32,8 +32,8 @@ public record ApiKind(String apiVersion, String kind, String plural, boolean isN
         .map(version ->
             new ApiKind(
                 spec.path("group").asString("") + "/" + version.path("name").asString(""),
-                spec.at("/names/kind").asString(""),
-                spec.at("/names/plural").asString(""),
+                Fields.text(spec, "/names/kind"),
+                Fields.text(spec, "/names/plural"),
                 spec.path("scope").asString("").equals("Namespaced")))
         .toList();
   }

@@ -16,25 +16,17 @@ import tools.jackson.databind.JsonNode;
  * Lists objects in pages, as kubectl does. If a master fails in any way, the next one is queried. A
  * list is complete, or there is none.
  */
-public final class ApiLists {
+public record ApiLists(
+    String subject, RemoteScripts remote, List<NodeSpec> masters, Optional<Duration> timeout) {
   private static final String PAGE_SIZE = "500";
-
-  private final String subject;
-  private final RemoteScripts remote;
-  private final List<NodeSpec> masters;
-  private final Optional<Duration> timeout;
 
   /** {@code subject} is what the caller checks, as a noun phrase. */
   public ApiLists(String subject, RemoteScripts remote, List<NodeSpec> masters) {
     this(subject, remote, masters, Optional.empty());
   }
 
-  private ApiLists(
-      String subject, RemoteScripts remote, List<NodeSpec> masters, Optional<Duration> timeout) {
-    this.subject = subject;
-    this.remote = remote;
-    this.masters = List.copyOf(masters);
-    this.timeout = timeout;
+  public ApiLists {
+    masters = List.copyOf(masters);
   }
 
   /** The same with another timeout for each request. */

@@ -1,5 +1,7 @@
 package dev.mainstay.cluster.api;
 
+import dev.mainstay.controller.api.Condition;
+import dev.mainstay.controller.api.GoJson;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -25,7 +27,25 @@ public final class Fields {
 
   /** Whether the condition {@code Ready} of a pod or a Node is true. */
   public static boolean isReady(JsonNode object) {
-    return text(condition(object, "Ready"), "/status").equals("True");
+    return Condition.isReady(
+        object
+            .at("/status/conditions")
+            .valueStream()
+            .map(one -> GoJson.read(one, Condition.class))
+            .toList());
+  }
+
+  public static String name(JsonNode object) {
+    return text(object, "/metadata/name");
+  }
+
+  public static String namespace(JsonNode object) {
+    return text(object, "/metadata/namespace");
+  }
+
+  /** {@code NAMESPACE/NAME}. */
+  public static String qualifiedName(JsonNode object) {
+    return namespace(object) + "/" + name(object);
   }
 
   /** The text at a JSON pointer; empty if there is none. */

@@ -1,6 +1,5 @@
 package dev.mainstay.cluster.api;
 
-import dev.mainstay.cluster.remote.GoJson;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.Failure;
@@ -19,7 +18,12 @@ import tools.jackson.databind.JsonNode;
  * unexpected, so a failed query never looks like an empty result. A request that the API server
  * throttles is repeated when it says so, within the timeout.
  */
-public final class KubeClient {
+public record KubeClient(
+    RemoteScripts remote,
+    List<NodeSpec> masters,
+    Errors errors,
+    Duration timeout,
+    boolean bypassesRbac) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Describes a failed request. The output has no response body, which may be a Secret. */
@@ -28,28 +32,13 @@ public final class KubeClient {
     Failure of(NodeSpec master, Output output);
   }
 
-  private final RemoteScripts remote;
-  private final List<NodeSpec> masters;
-  private final Errors errors;
-  private final Duration timeout;
-  private final boolean bypassesRbac;
-
   /** Reads go to the first of {@code masters} that responds, and writes to the first one. */
   public KubeClient(RemoteScripts remote, List<NodeSpec> masters, Errors errors) {
     this(remote, masters, errors, TIMEOUT, false);
   }
 
-  private KubeClient(
-      RemoteScripts remote,
-      List<NodeSpec> masters,
-      Errors errors,
-      Duration timeout,
-      boolean bypassesRbac) {
-    this.bypassesRbac = bypassesRbac;
-    this.remote = remote;
-    this.masters = List.copyOf(masters);
-    this.errors = errors;
-    this.timeout = timeout;
+  public KubeClient {
+    masters = List.copyOf(masters);
   }
 
   /** For an observation. {@code subject} is what it checks, as a noun phrase. */
@@ -145,11 +134,6 @@ public final class KubeClient {
   /** An object or a list that must exist. */
   public JsonNode get(ApiRequest request) throws InterruptedException {
     return require(read(request));
-  }
-
-  /** The same as a record, whose omitted fields are empty. */
-  public <T> T get(ApiRequest request, Class<T> type) throws InterruptedException {
-    return GoJson.read(get(request), type);
   }
 
   /** An object; empty only if the API server reports that it does not exist. */

@@ -46,7 +46,7 @@ public record KubeObject(ObjectId id, JsonNode tree, String text) {
   }
 
   public String resourceVersion() {
-    return tree.at("/metadata/resourceVersion").asString("");
+    return Fields.text(tree, "/metadata/resourceVersion");
   }
 
   /** The items of a list that the API server returned. */

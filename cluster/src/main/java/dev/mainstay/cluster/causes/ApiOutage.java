@@ -2,12 +2,11 @@ package dev.mainstay.cluster.causes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.hosts.HostHealth;
 import dev.mainstay.cluster.etcd.members.Quorum;
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -47,7 +46,7 @@ public final class ApiOutage {
 
   private static boolean isServing(
       ClusterSpec spec, ClusterFacts facts, Map<NodeName, HostHealth> healths) {
-    return !Observe.ready(spec, facts.hosts()).isEmpty()
+    return !facts.readyMasters(spec).isEmpty()
         || uninspected(spec, facts)
             .map(master -> new HostHealth.Backend(master.name().value(), true))
             .anyMatch(

@@ -1,11 +1,11 @@
 package dev.mainstay.cluster.causes;
 
 import dev.mainstay.cluster.certificates.CertificateError;
-import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.encryption.SecretsError;
+import dev.mainstay.cluster.facts.HostError;
 import dev.mainstay.cluster.failover.FailoverError;
-import dev.mainstay.cluster.hosts.HostError;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.logs.Component;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.nodes.shutdown.ShutdownError;
@@ -60,11 +60,7 @@ public final class ExplainProblems {
     this.spec = spec;
     this.facts = facts;
     this.problems = problems;
-    this.byPlace =
-        problems.stream()
-            .collect(
-                Collectors.groupingBy(problem ->
-                    spec.nodeNameOf(problem.where()).map(NodeName::value).orElse(problem.where())));
+    this.byPlace = problems.stream().collect(Collectors.groupingBy(this::shortPlace));
   }
 
   /** Also adds a problem to {@code problems} for each outage that has none yet. */
@@ -243,9 +239,19 @@ public final class ExplainProblems {
   }
 
   private String place(Problem problem) {
-    return problem.where().equals("kube-flannel-ds")
-        ? "flannel"
-        : spec.nodeNameOf(problem.where()).map(NodeName::value).orElse(problem.where());
+    return problem.where().equals("kube-flannel-ds") ? "flannel" : shortPlace(problem);
+  }
+
+  private String shortPlace(Problem problem) {
+    return spec.nodeNameOf(problem.where()).map(NodeName::value).orElse(problem.where());
+  }
+
+  /** The short names of the nodes that run CoreDNS. */
+  private Stream<String> dnsNodes() {
+    return facts.api().stream()
+        .flatMap(api -> api.dns().nodes().stream())
+        .flatMap(node -> spec.nodeNameOf(node).stream())
+        .map(NodeName::value);
   }
 
   private void outcomes() {
@@ -267,12 +273,7 @@ public final class ExplainProblems {
 
   /** A failed node stays an endpoint of the DNS Service for a while. */
   private void failedDnsNodes() {
-    boolean hasFailed =
-        facts.api().stream()
-            .flatMap(api -> api.dns().nodes().stream())
-            .flatMap(node -> spec.nodeNameOf(node).stream())
-            .anyMatch(node -> faults.containsKey(node.value()));
-    if (hasFailed) {
+    if (dnsNodes().anyMatch(faults::containsKey)) {
       Problem fault = faults.values().iterator().next();
       problems.stream()
           .filter(problem -> problem.code().equals(OutcomeError.DNS_FAILING))
@@ -303,12 +304,7 @@ public final class ExplainProblems {
         .filter(node ->
             facts.kubeNode(spec, node).filter(ClusterApi.KubeNode::awaitsNetwork).isPresent())
         .forEach(node -> waiting.add(node.name().value()));
-    boolean hasWaitingDns =
-        facts.api().stream()
-            .flatMap(api -> api.dns().nodes().stream())
-            .flatMap(node -> spec.nodeNameOf(node).stream())
-            .anyMatch(node -> waiting.contains(node.value()));
-    if (hasWaitingDns || waiting.size() == spec.nodes().size()) {
+    if (dnsNodes().anyMatch(waiting::contains) || waiting.size() == spec.nodes().size()) {
       waiting.add("coredns");
     }
     Stream.of("flannel", "kube-flannel-ds", "cilium")

@@ -2,13 +2,13 @@ package dev.mainstay.cluster.causes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
-import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.facts.HostReport;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.logs.Component;
 import dev.mainstay.cluster.logs.LogLine;
 import dev.mainstay.cluster.logs.SecretPatterns;
 import dev.mainstay.cluster.remote.Excerpt;
-import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -63,11 +62,10 @@ public record Outage(
    * consequence of those before it.
    */
   static List<Outage> parse(NodeName node, String output, Instant now) {
-    Map<String, List<String>> lines = KeyedLines.parse(output);
-    Optional<Long> clock =
-        lines.getOrDefault("now", List.of()).stream().findFirst().flatMap(Outage::seconds);
+    HostReport lines = HostReport.parse(output);
+    Optional<Long> clock = lines.first("now").flatMap(Outage::seconds);
     List<Outage> outages = new ArrayList<>();
-    for (String line : lines.getOrDefault("outage", List.of())) {
+    for (String line : lines.all("outage")) {
       String[] fields = LogLine.printable(line).split("\\|", 5);
       if (fields.length < 5) {
         continue;

@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.causes;
 
 import dev.mainstay.cluster.certificates.CertificateError;
-import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
-import dev.mainstay.cluster.hosts.HostError;
+import dev.mainstay.cluster.facts.HostError;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.network.NetworkError;
 import dev.mainstay.cluster.network.wireguard.WireGuardError;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;

@@ -1,10 +1,9 @@
 package dev.mainstay.cluster.certificates;
 
 import dev.mainstay.cluster.remote.HostFile;
-import java.io.ByteArrayInputStream;
+import dev.mainstay.controller.http.Tls;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +42,7 @@ public record Certificate(
   /** Reads a certificate in DER, or the first one in PEM; empty where it is neither. */
   static Optional<Certificate> parse(byte[] bytes) {
     try {
-      X509Certificate x509 = x509(bytes);
+      X509Certificate x509 = Tls.certificate(bytes);
       return Optional.of(
           new Certificate(
               x509.getSubjectX500Principal().getName(),
@@ -74,19 +73,13 @@ public record Certificate(
    */
   static Optional<String> identity(String base64) {
     try {
-      X509Certificate x509 = x509(Base64.getDecoder().decode(base64));
+      X509Certificate x509 = Tls.certificate(Base64.getDecoder().decode(base64));
       return Optional.of(
           x509.getSubjectX500Principal().getName()
               + HostFile.sha256(x509.getPublicKey().getEncoded()));
     } catch (CertificateException | IllegalArgumentException invalid) {
       return Optional.empty();
     }
-  }
-
-  private static X509Certificate x509(byte[] bytes) throws CertificateException {
-    return (X509Certificate)
-        CertificateFactory.getInstance("X.509")
-            .generateCertificate(new ByteArrayInputStream(bytes));
   }
 
   private static List<String> names(X509Certificate x509) throws CertificateException {

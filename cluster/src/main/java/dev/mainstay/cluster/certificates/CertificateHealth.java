@@ -2,7 +2,7 @@ package dev.mainstay.cluster.certificates;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.HostProblems;
+import dev.mainstay.cluster.facts.HostProblems;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import java.time.Duration;

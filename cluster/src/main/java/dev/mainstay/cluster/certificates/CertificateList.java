@@ -3,9 +3,9 @@ package dev.mainstay.cluster.certificates;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.Worded;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * All certificates and kubeconfigs of a cluster.
@@ -45,34 +45,24 @@ public record CertificateList(
   }
 
   /** Whether a certificate is valid, due for renewal or expired. */
-  public enum State {
+  public enum State implements Worded {
     VALID,
     /** To be renewed; of an authority: to be thought of. */
     DUE,
-    ENDED;
-
-    /** The constant in lower case, as in the JSON. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    ENDED
   }
 
   /** The certificate that a port actually presents. */
   public record Served(int port, Match match) {}
 
   /** How the certificate on a port compares with the one on disk. */
-  public enum Match {
+  public enum Match implements Worded {
     SAME,
     /** Another certificate than the one on disk. */
     OTHER,
     /** Nothing: nobody listens, or not with TLS. */
     SILENT,
     /** The host has no openssl to look with. */
-    UNKNOWN;
-
-    /** The constant in lower case, as in the JSON. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    UNKNOWN
   }
 }

@@ -6,7 +6,7 @@ import static dev.mainstay.cluster.pipeline.Milestone.MASTERS_CONNECTED;
 import static dev.mainstay.cluster.pipeline.Milestone.MASTERS_RECONFIGURED;
 import static dev.mainstay.cluster.pipeline.Milestone.WORKERS_JOINED;
 
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Milestone;

@@ -1,14 +1,19 @@
 package dev.mainstay.cluster.certificates;
 
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostReport;
+import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.model.NodeName;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The certificates of one host at one point in time.
@@ -29,7 +34,8 @@ public record HostCertificates(
     Damage damage,
     KeyState keys) {
   public static final HostCertificates NONE =
-      new HostCertificates(Map.of(), Map.of(), true, Set.of(), Set.of());
+      new HostCertificates(
+          Map.of(), Map.of(), true, Set.of(), Set.of(), Damage.NONE, KeyState.NONE);
 
   public static final String KUBELET_CLIENT = "/var/lib/kubelet/pki/kubelet-client-current.pem";
 
@@ -47,16 +53,6 @@ public record HostCertificates(
     served = Map.copyOf(served);
     authorityKeys = Set.copyOf(authorityKeys);
     outdated = Set.copyOf(outdated);
-  }
-
-  /** The certificates of a host without damaged files. */
-  public HostCertificates(
-      Map<String, Certificate> onDisk,
-      Map<Integer, Certificate> served,
-      boolean looked,
-      Set<String> authorityKeys,
-      Set<String> outdated) {
-    this(onDisk, served, looked, authorityKeys, outdated, Damage.NONE, KeyState.NONE);
   }
 
   HostCertificates with(Damage other) {
@@ -87,62 +83,54 @@ public record HostCertificates(
    * @throws IllegalArgumentException if the text is torn
    */
   public static HostCertificates parse(String text) {
-    Map<String, Certificate> onDisk = new TreeMap<>();
-    Map<Integer, Certificate> served = new TreeMap<>();
-    Set<String> keys = new HashSet<>();
-    Set<String> outdated = new HashSet<>();
-    Map<String, Damage.Kind> damaged = new TreeMap<>();
-    Set<String> spares = new HashSet<>();
-    Map<String, String> digests = new TreeMap<>();
-    Set<String> stale = new HashSet<>();
-    boolean looked = true;
-    boolean whole = false;
-    for (String line : text.split("\n", -1)) {
-      String[] words = line.strip().split(" ", -1);
-      switch (words[0]) {
-        case "certificate", "kubeconfig" ->
-            Certificate.decode(word(words, 2))
-                .ifPresentOrElse(
-                    one -> {
-                      onDisk.put(words[1], one);
-                      if (one.authority()) {
-                        Certificate.identity(words[2]).ifPresent(ca -> digests.put(words[1], ca));
-                      }
-                    },
-                    () -> {
-                      if (isRequired(word(words, 1))) {
-                        damaged.putIfAbsent(words[1], Damage.Kind.INVALID);
-                      }
-                    });
-        case "damaged" ->
-            damaged.put(
-                word(words, 2), Damage.Kind.valueOf(word(words, 1).toUpperCase(Locale.ROOT)));
-        case "spare" -> spares.add(word(words, 1));
-        case "served" ->
-            Certificate.decode(word(words, 2))
-                .ifPresent(one -> served.put(Integer.valueOf(words[1]), one));
-        case "key" -> keys.add(word(words, 1));
-        case "outdated" -> outdated.add(word(words, 1));
-        case "shared-key" -> digests.put(word(words, 1), word(words, 2));
-        case "stale" -> stale.add(word(words, 1));
-        case "no-openssl" -> looked = false;
-        case "end" -> whole = true;
-        default -> {
-          // an empty line
-        }
-      }
-    }
-    if (!whole) {
+    HostReport report = new HostReport(KeyedLines.parse(text), Map.of(), Map.of());
+    if (!report.has("end")) {
       throw new IllegalArgumentException("the output of the script is truncated");
     }
+    return of(report);
+  }
+
+  /** The certificates of those {@code hosts} that are nodes. */
+  public static Map<NodeName, HostCertificates> ofNodes(Stream<HostFacts> hosts) {
+    return hosts
+        .filter(HostFacts::isNode)
+        .collect(Collectors.toMap(HostFacts::node, host -> of(host.report())));
+  }
+
+  private static HostCertificates of(HostReport report) {
+    Map<String, Damage.Kind> damaged = new TreeMap<>();
+    report
+        .byPath("damaged")
+        .forEach(
+            (file, kind) -> damaged.put(file, Damage.Kind.valueOf(kind.toUpperCase(Locale.ROOT))));
+    Map<String, String> digests = report.byPath("shared-key");
+    Map<String, String> files = report.byName("certificate");
+    files.putAll(report.byName("kubeconfig"));
+    Map<String, Certificate> onDisk = new TreeMap<>();
+    files.forEach((file, base64) -> {
+      Optional<Certificate> certificate = Certificate.decode(base64);
+      certificate.ifPresent(one -> onDisk.put(file, one));
+      certificate
+          .filter(Certificate::authority)
+          .flatMap(_ -> Certificate.identity(base64))
+          .ifPresent(ca -> digests.put(file, ca));
+      if (certificate.isEmpty() && isRequired(file)) {
+        damaged.putIfAbsent(file, Damage.Kind.INVALID);
+      }
+    });
+    Map<Integer, Certificate> served = new TreeMap<>();
+    report
+        .byName("served")
+        .forEach((port, base64) ->
+            Certificate.decode(base64).ifPresent(one -> served.put(Integer.valueOf(port), one)));
     return new HostCertificates(
         onDisk,
         served,
-        looked,
-        keys,
-        outdated,
-        new Damage(damaged, spares),
-        new KeyState(digests, stale));
+        !report.has("no-openssl"),
+        Set.copyOf(report.all("key")),
+        Set.copyOf(report.all("outdated")),
+        new Damage(damaged, Set.copyOf(report.all("spare"))),
+        new KeyState(digests, Set.copyOf(report.all("stale"))));
   }
 
   /** Whether {@code file} is one of kubeadm's or the kubelet's, and not the owner's. */
@@ -150,10 +138,6 @@ public record HostCertificates(
     return KubeadmCertificate.ofFile(file).isPresent()
         || Damage.isShared(file)
         || List.of(KUBELET_CLIENT, KUBELET_SERVER, KUBELET_SIGNED_SERVER).contains(file);
-  }
-
-  private static String word(String[] words, int index) {
-    return words.length > index ? words[index] : "";
   }
 
   Optional<Certificate> of(KubeadmCertificate name) {

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.certificates;
 
-import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.facts.HostPaths;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;

@@ -5,12 +5,9 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.VerifyCluster;
-import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.RunListener;
-import dev.mainstay.engine.Step;
-import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -87,20 +84,13 @@ public record RenewCertificates(Hosts hosts, Clock clock) {
     return new Renewal(spec, new Plan<>(phases), List.copyOf(unreachable.values()));
   }
 
-  /** Carries it out; one result a step. */
-  public Map<Step<Action>, StepResult> run(
-      Renewal renewal, List<RunListener<Action>> listeners, StopSignal stop)
-      throws InterruptedException {
+  public StepRunner<Action> runner(Renewal renewal, StopSignal stop) {
     ClusterSpec spec = renewal.spec();
     RemoteScripts remote = new RemoteScripts(hosts, stop);
 
-    return new Apply<Action>(
-            (step, progress) ->
-                step.action() instanceof CertificateAction action
-                    ? action.run(spec, remote, progress)
-                    : VerifyCluster.awaitNow(spec, remote, new Observe(hosts, clock), progress),
-            listeners,
-            stop)
-        .run(renewal.plan());
+    return (step, progress) ->
+        step.action() instanceof CertificateAction action
+            ? action.run(spec, remote, progress)
+            : VerifyCluster.awaitNow(spec, remote, new Observe(hosts, clock), progress);
   }
 }

@@ -4,9 +4,10 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.bundle.addons.Pack;
-import dev.mainstay.cluster.addons.helm.PlanCharts;
+import dev.mainstay.cluster.pipeline.AddonWork;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.PlanInput;
+import dev.mainstay.cluster.pipeline.Scope;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.OptOut;
 import dev.mainstay.model.Problem;
@@ -15,6 +16,7 @@ import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.model.file.PodEncryptionKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -28,13 +30,12 @@ record Artifacts(Bundle kubernetes, Bundle all, AddonSupply addons, List<Problem
    * Finds, downloads or builds them. A plan that leaves add-ons alone is a repair or a part of an
    * apply. It does not fail if their artifacts or the default packs are unavailable.
    */
-  static Artifacts resolve(
-      ClusterState cluster, PlanChanges.BundleSource source, PlanChanges.Wishes options)
+  static Artifacts resolve(ClusterState cluster, PlanChanges.BundleSource source, Scope scope)
       throws InterruptedException {
     ClusterSpec spec = cluster.spec();
     AddonSupply addons = source.addons();
     Bundle kubernetes = source.forAll(spec.kubernetes(), cluster.facts().hosts().values());
-    return options.inspectsAddons()
+    return scope.includes(Scope.Work.ADDONS)
         ? new Artifacts(kubernetes, addons.extend(kubernetes, spec), addons, List.of())
         : available(kubernetes, addons, spec);
   }
@@ -45,6 +46,7 @@ record Artifacts(Bundle kubernetes, Bundle all, AddonSupply addons, List<Problem
         OptOut.NETWORK_POLICIES
             .set(spec, false)
             .with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT)
+            .with(spec.settings().withKubelet(Map.of("serverTLSBootstrap", false)))
             .with(PodEncryptionKey.ENCRYPT, Optional.empty());
     List<Problem> warnings = new ArrayList<>();
     Bundle all;
@@ -87,7 +89,7 @@ record Artifacts(Bundle kubernetes, Bundle all, AddonSupply addons, List<Problem
    * it.
    */
   PlanInput complete(PlanInput input) throws InterruptedException {
-    return input.get(PlanCharts.class).removals().isEmpty()
+    return !AddonWork.of(input).needsHelm()
         ? input
         : input.withBundle(addons.extend(kubernetes, input.spec(), Set.of(Pack.HELM)));
   }

@@ -4,13 +4,14 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.certificates.CertificateHealth;
-import dev.mainstay.cluster.checks.cluster.NodeFaults;
 import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.etcd.members.EtcdFacts;
-import dev.mainstay.cluster.hosts.HostError;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.ProvisionError;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.HostError;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.ProvisionError;
+import dev.mainstay.cluster.facts.Stage;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.NodeFaults;
 import dev.mainstay.cluster.nodes.LastingSettings;
 import dev.mainstay.cluster.nodes.join.PlanJoins;
 import dev.mainstay.cluster.nodes.repair.LostIdentity;
@@ -40,23 +41,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Refuses differences between the cluster file and the cluster that are not safe to apply. */
-final class ChangeGuard {
+record ChangeGuard(
+    ClusterSpec spec, ClusterFacts facts, ClusterDescription description, String clusterId) {
   private static final Message WAY =
       Message.of(
           "To use a different value, create a second cluster and move the workloads there. If the"
               + " existing cluster has no workloads yet, recreate it with %s and %s.",
           mainstay("reset"), mainstay("apply"));
 
-  private final ClusterSpec spec;
-  private final ClusterFacts facts;
-  private final ClusterDescription description;
-  private final String clusterId;
-
   ChangeGuard(PlanInput input) {
-    this.spec = input.spec();
-    this.facts = input.facts();
-    this.description = input.get(ClusterDescription.class);
-    this.clusterId = input.clusterId();
+    this(input.spec(), input.facts(), input.get(ClusterDescription.class), input.clusterId());
   }
 
   /**
@@ -299,7 +293,7 @@ final class ChangeGuard {
         .ifPresent(crash -> {
           throw new Failure.Refused(
               crash.code(),
-              crash.where() + ": " + crash.what(),
+              ClusterHealth.line(crash),
               Message.of("Nothing was changed. %s", crash.remedy()));
         });
   }

@@ -4,13 +4,11 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.Features;
-import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.certificates.CertificateError;
-import dev.mainstay.cluster.checks.cluster.NodeStartup;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.diff.FindFileDiffs;
-import dev.mainstay.cluster.logins.KeysFeature;
-import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.cluster.health.NodeStartup;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
 import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;
 import dev.mainstay.cluster.objects.AdminAccess;
@@ -18,7 +16,7 @@ import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.NodeRemoval;
-import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.pipeline.AddonWork;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.PlanInput;
@@ -70,16 +68,6 @@ public final class Changes {
       Bundle bundle,
       List<String> inputs,
       Plan<Action> plan,
-      List<Problem> problems) {
-    this(spec, facts, bundle, inputs, plan, problems, Optional.empty(), List.of());
-  }
-
-  private Changes(
-      ClusterSpec spec,
-      ClusterFacts facts,
-      Bundle bundle,
-      List<String> inputs,
-      Plan<Action> plan,
       List<Problem> problems,
       Optional<String> limit,
       List<Loss> losses) {
@@ -95,7 +83,7 @@ public final class Changes {
 
   static Changes of(PlanInput input, Plan<Action> plan, List<Problem> warnings) {
     List<String> inputs = new ArrayList<>(input.get(ClusterDescription.class).networkManifests());
-    input.find(PlanCharts.class).ifPresent(charts -> inputs.addAll(charts.contents()));
+    inputs.addAll(AddonWork.of(input).contents());
     return new Changes(
         input.spec(),
         input.facts(),
@@ -115,10 +103,10 @@ public final class Changes {
   }
 
   /** The same with the losses that the features declare for its steps. */
-  public Changes withLosses(Hosts hosts) throws InterruptedException {
+  public Changes withLosses(Hosts hosts, ApplyContext context) throws InterruptedException {
     Set<Loss> found = new LinkedHashSet<>();
     losses.stream().filter(loss -> loss.kind() == Loss.Kind.PROTECTION).forEach(found::add);
-    for (Feature feature : Features.ALL) {
+    for (Feature feature : Features.with(context.features())) {
       found.addAll(feature.losses(hosts, new ClusterState(spec, spec, facts), plan));
     }
     List<Problem> warnings = new ArrayList<>(problems);
@@ -151,6 +139,18 @@ public final class Changes {
    */
   public boolean isPartial() {
     return whyPartial().isPresent();
+  }
+
+  /** Whether the nodes need no further plan to match {@code file}. */
+  public boolean completes(ClusterSpec file) {
+    return !isPartial() && spec.kubernetes().equals(file.kubernetes());
+  }
+
+  Set<NodeName> nodesWith(StepReason reason) {
+    return plan.steps().stream()
+        .filter(step -> step.reason() == reason && !step.node().isEmpty())
+        .map(step -> new NodeName(step.node()))
+        .collect(Collectors.toSet());
   }
 
   private Optional<String> whyPartial() {
@@ -191,7 +191,7 @@ public final class Changes {
     if (facts.api().isPresent() || limit.isPresent() || facts.isInUpgrade()) {
       return false;
     }
-    if (!Observe.ready(spec, facts.hosts()).isEmpty()) {
+    if (!facts.readyMasters(spec).isEmpty()) {
       return StepsWithoutApi.of(plan).steps().size() < plan.steps().size();
     }
     return facts.isApiDown(spec)
@@ -256,7 +256,7 @@ public final class Changes {
     return ClusterDescription.hasFile(
             stored,
             EffectiveSpec.toStore(
-                KeysFeature.withStoredAdministrators(file, facts).with(spec.kubernetes()),
+                EffectiveSpec.withStoredAdministrators(file, facts).with(spec.kubernetes()),
                 spec,
                 facts.clusterId().orElse("")))
         ? ""
@@ -386,7 +386,7 @@ public final class Changes {
 
   /** The add-ons that the plan removes. */
   public List<String> removedAddons() {
-    return PlanCharts.removedBy(plan);
+    return plan.steps().stream().flatMap(step -> step.action().removesAddon().stream()).toList();
   }
 
   /** The hosts that could not be looked at and that the plan therefore leaves out, and why. */

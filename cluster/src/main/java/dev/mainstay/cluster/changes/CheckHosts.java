@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.Features;
-import dev.mainstay.cluster.checks.cluster.NodeFaults;
-import dev.mainstay.cluster.hosts.ClusterIds;
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.health.NodeFaults;
 import dev.mainstay.cluster.hosts.containerd.RegistryCredentials;
 import dev.mainstay.cluster.hosts.preflight.CheckAddressPool;
 import dev.mainstay.cluster.hosts.preflight.CheckDirectRoutes;
@@ -101,7 +101,7 @@ public record CheckHosts(Hosts hosts, Clock clock) {
   }
 
   /** Throws {@link Failure.PreflightFailed} if any of {@code problems} is an error. */
-  static void requireNoErrors(List<Problem> problems) {
+  public static void requireNoErrors(List<Problem> problems) {
     List<Problem> errors = problems.stream().filter(Problem::isError).toList();
     if (!errors.isEmpty()) {
       throw new Failure.PreflightFailed(

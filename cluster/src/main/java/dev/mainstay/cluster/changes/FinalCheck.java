@@ -1,13 +1,13 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.causes.Outage;
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
-import dev.mainstay.cluster.checks.cluster.MissingNetwork;
-import dev.mainstay.cluster.checks.cluster.NodeStartup;
-import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.failover.FailoverError;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.MissingNetwork;
+import dev.mainstay.cluster.health.NodeStartup;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.status.ClusterStatus;

@@ -4,9 +4,9 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.causes.Outage;
 import dev.mainstay.cluster.certificates.CertificateError;
-import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
-import dev.mainstay.cluster.hosts.HostError;
+import dev.mainstay.cluster.facts.HostError;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.network.NetworkError;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.objects.ObjectError;

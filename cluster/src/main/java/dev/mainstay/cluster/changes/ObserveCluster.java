@@ -4,17 +4,15 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.Features;
-import dev.mainstay.cluster.autopilot.AutopilotFeature;
-import dev.mainstay.cluster.autopilot.logbook.Logbook;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.NodeCertificates;
-import dev.mainstay.cluster.certificates.ObserveCertificates;
 import dev.mainstay.cluster.certificates.PlanRenewal;
 import dev.mainstay.cluster.etcd.ClusterBackup;
+import dev.mainstay.cluster.facts.EncryptionState;
 import dev.mainstay.cluster.failover.FailoverFeature;
-import dev.mainstay.cluster.hosts.EncryptionState;
-import dev.mainstay.cluster.logins.KeysFeature;
-import dev.mainstay.cluster.logins.ServerKeys;
+import dev.mainstay.cluster.logbook.Logbook;
+import dev.mainstay.cluster.logbook.LogbookStore;
+import dev.mainstay.cluster.logbook.OutdatedFile;
 import dev.mainstay.cluster.network.pods.NetworkManifests;
 import dev.mainstay.cluster.nodes.join.Rebuild;
 import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
@@ -27,11 +25,12 @@ import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.PlanInput;
+import dev.mainstay.cluster.pipeline.Scope;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.cluster.stored.StoredFormat;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
@@ -44,8 +43,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Observes the facts that all features share, and derives the goal of one plan from them.
@@ -61,21 +60,22 @@ record ObserveCluster(
       String clusterId,
       NodeCertificates certificates,
       NodeRequests requests,
+      Scope scope,
       Logbook logbook,
-      ServerKeys keys,
+      List<Object> recorded,
       List<Problem> warnings) {
     /** Adds {@code bundle}, and reads the local files that the cluster file refers to. */
     PlanInput input(Bundle bundle) {
       ClusterSpec spec = cluster.spec();
       return new PlanInput(
               cluster,
-              bundle,
+              Optional.of(bundle),
               clusterId,
               FailoverFeature.runnableWith(bundle, spec, Features.files(spec)),
-              Map.of())
+              recorded.stream().collect(Collectors.toMap(Object::getClass, fact -> fact)))
           .with(requests)
+          .with(scope)
           .with(logbook)
-          .with(keys)
           .with(certificates)
           .with(PlanRenewal.ofDue(spec, certificates.byNode(), certificates.time()))
           .with(
@@ -93,9 +93,10 @@ record ObserveCluster(
   }
 
   /** Adds the certificates, and the nodes that leave the cluster. */
-  Result complete(ClusterSpec wanted, ClusterFacts all, PlanChanges.Wishes options)
+  Result complete(ClusterSpec wanted, ClusterFacts all, ApplyContext context)
       throws InterruptedException {
-    Logbook logbook = AutopilotFeature.logbookFor(hosts, wanted, all);
+    RunOptions options = context.options();
+    Logbook logbook = logbook(wanted, all, options.scope());
     Optional<ClusterBackup> backup = options.backup();
     Optional<Rebuild> rebuild =
         backup.map(from -> Rebuild.of(readingSecretsOf(from, wanted), all, from));
@@ -103,20 +104,20 @@ record ObserveCluster(
         UpgradePath.refuseOtherMinor(wanted, from.manifests().getOrDefault("kube-apiserver", "")));
     ClusterFacts relevant = backup.isPresent() ? Rebuild.founderOf(wanted, all) : all;
 
-    Map<NodeName, Failure> lost = new TreeMap<>();
     Map<NodeName, HostCertificates> certificates =
-        new ObserveCertificates(hosts, ObserveCertificates.Extent.DISK)
-            .all(wanted.nodes().stream().filter(relevant::isNode).toList(), lost);
-    ClusterFacts reachable = relevant.without(lost);
-    Set<NodeName> replaced = replaced(wanted, reachable, options);
-    ChangeGuard.refuseUnusableHosts(wanted, reachable, replaced);
+        HostCertificates.ofNodes(relevant.hostsOf(wanted.nodes()));
+    Set<NodeName> replaced = replaced(wanted, relevant, options);
+    ChangeGuard.refuseUnusableHosts(wanted, relevant, replaced);
 
-    ServerKeys keys = KeysFeature.keysFor(hosts, wanted, reachable);
+    List<Object> recorded = new ArrayList<>();
+    ClusterSpec completed = EffectiveSpec.withStoredAdministrators(wanted, all);
+    for (Feature feature : Features.ALL) {
+      completed = feature.complete(hosts, completed, relevant, options.scope(), recorded::add);
+    }
     ClusterSpec file =
-        keys.withAdministrators(KeysFeature.withStoredAdministrators(wanted, all))
-            .with(UpgradePath.next(wanted, reachable, Bundle.versions(), replaced));
+        completed.with(UpgradePath.next(wanted, relevant, Bundle.versions(), replaced));
     FindRemovals.Found removals =
-        new FindRemovals(observe, logins, logbook.retired()).find(file, reachable, replaced);
+        new FindRemovals(observe, logins, logbook.retired()).find(file, relevant, replaced);
     ClusterFacts facts = removals.facts();
     String newId = backup.map(ClusterBackup::clusterId).orElseGet(freshId);
     ClusterSpec spec =
@@ -155,23 +156,35 @@ record ObserveCluster(
             isLastVersion ? reboots.nodes() : Set.of(),
             isLastVersion ? osUpdated : Set.of(),
             rebuild,
-            options.volumes()),
+            options.volumes(),
+            context.allowed()),
+        options.scope(),
         logbook,
-        keys,
+        recorded,
         warnings);
+  }
+
+  /**
+   * The logbook after the changes of this run. Refuses a cluster file that would undo earlier ones.
+   */
+  private Logbook logbook(ClusterSpec wanted, ClusterFacts facts, Scope scope)
+      throws InterruptedException {
+    Logbook logbook = new LogbookStore(hosts).read(wanted, facts).logbook();
+    if (scope.logged().isEmpty()) {
+      OutdatedFile.refuse(hosts, wanted, logbook);
+    }
+    return logbook.retire(scope.logged().orElse(List.of()));
   }
 
   /**
    * A node that was reset has nothing left to lose, so it joins again without {@code --replace}.
    */
-  private static Set<NodeName> replaced(
-      ClusterSpec spec, ClusterFacts facts, PlanChanges.Wishes options) {
+  private static Set<NodeName> replaced(ClusterSpec spec, ClusterFacts facts, RunOptions options) {
     Set<NodeName> names = new HashSet<>(options.replaced());
     facts
         .hostsOf(spec.nodes())
         .filter(host -> host.wasReset() && facts.api().isPresent())
-        // Autopilot would refuse its whole plan.
-        .filter(_ -> spec.get(AutopilotFeature.OWN_CHANGES).isEmpty())
+        .filter(_ -> options.scope().includes(Scope.Work.REPAIRS))
         .forEach(host -> names.add(host.node()));
     return names;
   }

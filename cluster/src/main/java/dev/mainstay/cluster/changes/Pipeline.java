@@ -3,32 +3,21 @@ package dev.mainstay.cluster.changes;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleUpdates;
 import dev.mainstay.cluster.Features;
-import dev.mainstay.cluster.adoption.AdoptionGuard;
-import dev.mainstay.cluster.adoption.PlanAdoption;
-import dev.mainstay.cluster.autopilot.AutopilotFeature;
 import dev.mainstay.cluster.certificates.PlanRenewal;
-import dev.mainstay.cluster.hosts.containerd.RegistryCredentials;
 import dev.mainstay.cluster.hosts.delivery.PlanMissingImages;
-import dev.mainstay.cluster.hosts.preflight.CheckPorts;
-import dev.mainstay.cluster.hosts.preflight.Preflight;
 import dev.mainstay.cluster.nodes.repair.LostFiles;
 import dev.mainstay.cluster.nodes.upgrade.UpgradePath;
 import dev.mainstay.cluster.objects.AdminAccess;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.Feature;
-import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.pipeline.Observation;
 import dev.mainstay.cluster.pipeline.PlanInput;
+import dev.mainstay.cluster.pipeline.Scope;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.FirewallSpec;
 import dev.mainstay.model.Problem;
-import dev.mainstay.model.failover.FailoverSpec;
-import dev.mainstay.model.file.FailoverKeys;
-import dev.mainstay.model.file.FirewallKeys;
-import dev.mainstay.model.file.PodEncryptionKey;
 import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,26 +32,28 @@ record Pipeline(
     ObserveCluster observer,
     ClusterSpec wanted,
     PlanChanges.BundleSource source,
-    PlanChanges.Wishes options) {
+    ApplyContext context) {
   /** Throws as {@link PlanChanges#plan} does. */
   Changes run() throws InterruptedException {
     ClusterFacts facts = observer.allHosts(wanted);
-    if (options.backup().isEmpty() && facts.anyHost(host -> host.awaitsAdoption(wanted))) {
-      return adoption(wanted, facts);
+    Optional<Changes> first =
+        context.options().backup().isEmpty() ? firstPlan(facts) : Optional.empty();
+    if (first.isPresent()) {
+      return first.get();
     }
-    ObserveCluster.Result seen = observer.complete(wanted, facts, options);
+    ObserveCluster.Result seen = observer.complete(wanted, facts, context);
     List<Problem> warnings =
         new ArrayList<>(
             new CheckHosts(hosts, observer.observe().clock()).beforePlan(seen.cluster()));
 
-    Artifacts artifacts = Artifacts.resolve(seen.cluster(), source, options);
+    Artifacts artifacts = Artifacts.resolve(seen.cluster(), source, context.options().scope());
     warnings.addAll(artifacts.warnings());
     PlanInput shared = seen.input(artifacts.all());
 
     // Other differences can be observed only after these repairs. They must not wait for disk
     // space.
     Plan<Action> repairs = repairs(shared, warnings);
-    if (!repairs.isEmpty() && options.backup().isEmpty()) {
+    if (!repairs.isEmpty() && context.options().backup().isEmpty()) {
       Planner.validate(shared);
       return Changes.of(shared, repairs, warnings)
           .limitedTo("the repairs that all other steps need");
@@ -72,7 +63,7 @@ record Pipeline(
     warnings.addAll(BundleUpdates.warnings(shared.bundle(), wanted.delivery().upstream()));
 
     PlanInput input = artifacts.complete(observeFeatures(shared, artifacts, warnings));
-    Plan<Action> plan = Planner.plan(input);
+    Plan<Action> plan = Planner.plan(input, Features.with(context.features()));
     warnings.addAll(Planner.warnings(input));
     warnings.addAll(new ReviewPlan(hosts, input, plan).warnings());
     return Changes.of(input, plan, warnings);
@@ -85,8 +76,8 @@ record Pipeline(
     warnings.addAll(renewal.problems());
     Phase<Action> files = LostFiles.plan(input.spec(), input.facts());
     List<Phase<Action>> phases = new ArrayList<>();
-    if (!files.steps().isEmpty() && input.spec().get(AutopilotFeature.OWN_CHANGES).isEmpty()) {
-      // The check of the certificates depends on these files. Autopilot works without them.
+    if (!files.steps().isEmpty() && input.scope().includes(Scope.Work.REPAIRS)) {
+      // The check of the certificates depends on these files.
       phases.add(files);
     } else if (input.facts().api().isEmpty() || renewal.replacesFiles()) {
       // A restart alone may wait for other masters, which only the full plan can repair.
@@ -120,7 +111,7 @@ record Pipeline(
             hosts,
             input,
             wanted.kubernetes(),
-            Optional.of(artifacts.addons()).filter(_ -> options.inspectsAddons()),
+            Optional.of(artifacts.addons()).filter(_ -> input.scope().includes(Scope.Work.ADDONS)),
             Optional.of(artifacts.addons()));
     for (Feature feature : Features.ALL) {
       feature.observe(observation);
@@ -129,32 +120,29 @@ record Pipeline(
     return observation.input();
   }
 
-  /** Checks the hosts and plans an apply for a cluster that has nodes to adopt. */
-  private Changes adoption(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
-    facts.requireAllReachable("adopt a cluster");
-    List<Problem> problems = new ArrayList<>(Preflight.check(spec, facts));
-    problems.addAll(new CheckPorts(hosts).check(spec, facts));
-    CheckHosts.requireNoErrors(problems);
-    RegistryCredentials.requireAll(spec, System.getenv());
-    // A bundle can take minutes to get, so a file with the wrong version is refused first.
-    AdoptionGuard.Inspection inspection =
-        new AdoptionGuard(hosts, observer.observe().clock()).check(spec, facts);
-    Bundle bundle = source.forAll(spec.kubernetes(), facts.hosts().values());
-    AdoptionGuard.refuseDowngrade(inspection, bundle);
-    problems.addAll(inspection.warnings());
-    // The firewall, encryption and fast failover start with the next plan, which delivers them.
-    NodeFiles files =
-        Features.files(
-            spec.with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT)
-                .with(FirewallKeys.FIREWALL, FirewallSpec.DEFAULT)
-                .with(PodEncryptionKey.ENCRYPT, Optional.empty()));
-    return new Changes(
-            spec,
-            facts,
-            bundle,
-            List.of(),
-            new PlanAdoption(spec, facts, bundle, files, inspection).plan(),
-            problems)
-        .limitedTo("the first part of the adoption");
+  private Optional<Changes> firstPlan(ClusterFacts facts) throws InterruptedException {
+    for (Feature feature : Features.ALL) {
+      Optional<Feature.FirstPlan> first =
+          feature.firstPlan(
+              hosts,
+              wanted,
+              facts,
+              observer.observe().clock(),
+              version -> source.forAll(version, facts.hosts().values()));
+      if (first.isPresent()) {
+        return first.map(one ->
+            new Changes(
+                    wanted,
+                    facts,
+                    one.bundle(),
+                    List.of(),
+                    one.plan(),
+                    one.warnings(),
+                    Optional.empty(),
+                    List.of())
+                .limitedTo(one.part()));
+      }
+    }
+    return Optional.empty();
   }
 }

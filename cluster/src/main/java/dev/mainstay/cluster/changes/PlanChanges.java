@@ -4,11 +4,8 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.bundle.addons.CachedAddons;
 import dev.mainstay.cluster.Features;
-import dev.mainstay.cluster.adoption.PlanAdoption;
-import dev.mainstay.cluster.etcd.ClusterBackup;
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.observe.Observe;
-import dev.mainstay.cluster.volumes.VolumeHandling;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
@@ -23,7 +20,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,272 +28,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Inspects the hosts and plans the changes that make them match the cluster file. */
 public final class PlanChanges {
   /** The paths of all phases that a plan may have. */
   public static final Set<String> PHASES =
-      Stream.concat(
-              Features.tasks().stream().flatMap(task -> task.paths().stream()),
-              PlanAdoption.PHASES.stream())
+      Features.tasks().stream()
+          .flatMap(task -> task.paths().stream())
           .collect(Collectors.toUnmodifiableSet());
-
-  /**
-   * The planning options that are not part of the cluster file.
-   *
-   * @param replaced the nodes to move to another machine, or to recreate on the same one
-   * @param drainTimeout how long to wait for the pods of a node to be evicted
-   * @param rebooted the nodes to reboot
-   * @param rebootsRequired whether to reboot every node whose package updates require it
-   * @param backup the backup to rebuild the cluster from if all masters are lost
-   * @param inspectsAddons if false, Helm releases stay as they are, and a chart that is broken or
-   *     unavailable does not fail the plan
-   * @param osUpdated the nodes that get operating system updates
-   * @param updatesEveryOs whether all provisioned nodes get them
-   * @param volumes what happens to the volumes of the nodes that leave
-   * @param acceptedLosses the names of the data that may be lost even if nobody reviews the plan
-   */
-  public record Wishes(
-      Set<NodeName> replaced,
-      Duration drainTimeout,
-      Set<NodeName> rebooted,
-      boolean rebootsRequired,
-      Optional<ClusterBackup> backup,
-      boolean inspectsAddons,
-      Set<NodeName> osUpdated,
-      boolean updatesEveryOs,
-      VolumeHandling volumes,
-      Set<String> acceptedLosses) {
-    /** Replaces and reboots no node, and gives a drain five minutes. */
-    public static final Wishes NONE = new Wishes(Set.of(), Duration.ofMinutes(5), Set.of());
-
-    public Wishes(
-        Set<NodeName> replaced,
-        Duration drainTimeout,
-        Set<NodeName> rebooted,
-        boolean rebootsRequired,
-        Optional<ClusterBackup> backup) {
-      this(replaced, drainTimeout, rebooted, rebootsRequired, backup, true);
-    }
-
-    public Wishes(
-        Set<NodeName> replaced,
-        Duration drainTimeout,
-        Set<NodeName> rebooted,
-        boolean rebootsRequired,
-        Optional<ClusterBackup> backup,
-        boolean inspectsAddons) {
-      this(
-          replaced,
-          drainTimeout,
-          rebooted,
-          rebootsRequired,
-          backup,
-          inspectsAddons,
-          Set.of(),
-          false);
-    }
-
-    public Wishes(Set<NodeName> replaced, Duration drainTimeout, Set<NodeName> rebooted) {
-      this(replaced, drainTimeout, rebooted, false, Optional.empty());
-    }
-
-    public Wishes(
-        Set<NodeName> replaced,
-        Duration drainTimeout,
-        Set<NodeName> rebooted,
-        boolean rebootsRequired,
-        Optional<ClusterBackup> backup,
-        boolean inspectsAddons,
-        Set<NodeName> osUpdated,
-        boolean updatesEveryOs) {
-      this(
-          replaced,
-          drainTimeout,
-          rebooted,
-          rebootsRequired,
-          backup,
-          inspectsAddons,
-          osUpdated,
-          updatesEveryOs,
-          VolumeHandling.DEFAULT);
-    }
-
-    public Wishes(
-        Set<NodeName> replaced,
-        Duration drainTimeout,
-        Set<NodeName> rebooted,
-        boolean rebootsRequired,
-        Optional<ClusterBackup> backup,
-        boolean inspectsAddons,
-        Set<NodeName> osUpdated,
-        boolean updatesEveryOs,
-        VolumeHandling volumes) {
-      this(
-          replaced,
-          drainTimeout,
-          rebooted,
-          rebootsRequired,
-          backup,
-          inspectsAddons,
-          osUpdated,
-          updatesEveryOs,
-          volumes,
-          Set.of());
-    }
-
-    /** The same, with {@code names} added to {@link #acceptedLosses}. */
-    public Wishes acceptingLosses(Collection<String> names) {
-      Set<String> all = new HashSet<>(acceptedLosses);
-      all.addAll(names);
-      return new Wishes(
-          replaced,
-          drainTimeout,
-          rebooted,
-          rebootsRequired,
-          backup,
-          inspectsAddons,
-          osUpdated,
-          updatesEveryOs,
-          volumes,
-          all);
-    }
-
-    /** The same, with another value of {@link #volumes}. */
-    public Wishes handlingVolumes(VolumeHandling other) {
-      return new Wishes(
-          replaced,
-          drainTimeout,
-          rebooted,
-          rebootsRequired,
-          backup,
-          inspectsAddons,
-          osUpdated,
-          updatesEveryOs,
-          other,
-          acceptedLosses);
-    }
-
-    /** The same, with another value of {@link #rebootsRequired}. */
-    public Wishes rebooting(boolean required) {
-      return new Wishes(
-          replaced,
-          drainTimeout,
-          rebooted,
-          required,
-          backup,
-          inspectsAddons,
-          osUpdated,
-          updatesEveryOs,
-          volumes,
-          acceptedLosses);
-    }
-
-    /** The same, with another value of {@link #inspectsAddons}. */
-    public Wishes inspectingAddons(boolean inspects) {
-      return new Wishes(
-          replaced,
-          drainTimeout,
-          rebooted,
-          rebootsRequired,
-          backup,
-          inspects,
-          osUpdated,
-          updatesEveryOs,
-          volumes,
-          acceptedLosses);
-    }
-
-    /** The same, with another value of {@link #osUpdated}. */
-    public Wishes updatingOs(Set<NodeName> nodes) {
-      return new Wishes(
-          replaced,
-          drainTimeout,
-          rebooted,
-          rebootsRequired,
-          backup,
-          inspectsAddons,
-          nodes,
-          updatesEveryOs,
-          volumes,
-          acceptedLosses);
-    }
-
-    /** The same, with another value of {@link #updatesEveryOs}. */
-    public Wishes updatingEveryOs(boolean every) {
-      return new Wishes(
-          replaced,
-          drainTimeout,
-          rebooted,
-          rebootsRequired,
-          backup,
-          inspectsAddons,
-          osUpdated,
-          every,
-          volumes,
-          acceptedLosses);
-    }
-
-    /** The options of a later plan of the same run, with the nodes that are still to be done. */
-    public Wishes remaining(Set<NodeName> toReplace, Set<NodeName> toReboot) {
-      return new Wishes(
-          toReplace,
-          drainTimeout,
-          toReboot,
-          rebootsRequired,
-          Optional.empty(),
-          inspectsAddons,
-          osUpdated,
-          updatesEveryOs,
-          volumes,
-          acceptedLosses);
-    }
-
-    boolean updatesAnyOs() {
-      return updatesEveryOs || !osUpdated.isEmpty();
-    }
-
-    /** The options that rebuild the cluster from {@code backup}. */
-    public static Wishes rebuilding(ClusterBackup backup) {
-      return new Wishes(Set.of(), NONE.drainTimeout(), Set.of(), false, Optional.of(backup), false);
-    }
-
-    public Wishes {
-      replaced = Set.copyOf(replaced);
-      rebooted = Set.copyOf(rebooted);
-      osUpdated = Set.copyOf(osUpdated);
-      acceptedLosses = Set.copyOf(acceptedLosses);
-    }
-
-    /**
-     * Checks the node names without contacting a host.
-     *
-     * @throws Failure.Usage if a name to replace, reboot or update is not in the file
-     */
-    public void ensureKnown(ClusterSpec spec) {
-      rebooted.forEach(name -> ensureKnown(spec, "--reboot", name));
-      osUpdated.forEach(name -> ensureKnown(spec, "--update-os", name));
-      for (NodeName name : replaced) {
-        if (spec.node(name).isEmpty()) {
-          throw new Failure.Usage(
-              ChangeError.NODE_NOT_IN_FILE,
-              "--replace " + name + ": the cluster file has no such node",
-              "To remove a node, delete it from the cluster file and pass `--remove %s`."
-                  .formatted(name));
-        }
-      }
-    }
-
-    private static void ensureKnown(ClusterSpec spec, String option, NodeName name) {
-      if (spec.node(name).isEmpty()) {
-        throw new Failure.Usage(
-            ChangeError.NODE_NOT_IN_FILE,
-            option + " " + name + ": the cluster file has no such node",
-            "");
-      }
-    }
-  }
 
   /** Provides bundles. This can be slow, so a bundle is requested only when it is needed. */
   @FunctionalInterface
@@ -355,7 +93,7 @@ public final class PlanChanges {
   }
 
   /** {@code timeout} is the longest wait for a cluster to settle. */
-  PlanChanges(
+  public PlanChanges(
       Hosts hosts,
       Observe observe,
       Supplier<String> freshId,
@@ -376,9 +114,9 @@ public final class PlanChanges {
    * @throws Failure.PreflightFailed if a host cannot carry its node
    * @throws Failure.Refused if the difference must not, or cannot yet, be planned
    */
-  public Changes plan(ClusterSpec spec, BundleSource source, Wishes wishes)
+  public Changes plan(ClusterSpec spec, BundleSource source, ApplyContext context)
       throws InterruptedException {
-    Pipeline pipeline = new Pipeline(hosts, observer, spec, source, wishes);
+    Pipeline pipeline = new Pipeline(hosts, observer, spec, source, context);
     Changes changes =
         repeatWhile(
             Changes::dependsOnUnknownApi,

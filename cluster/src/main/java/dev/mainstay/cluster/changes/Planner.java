@@ -2,6 +2,7 @@ package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.Features;
 import dev.mainstay.cluster.objects.ObjectHealth;
+import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.plan.Action;
@@ -21,8 +22,12 @@ public final class Planner {
    * @throws Failure.Refused if the difference must not, or cannot yet, be planned
    */
   public static Plan<Action> plan(PlanInput input) {
+    return plan(input, Features.ALL);
+  }
+
+  static Plan<Action> plan(PlanInput input, List<Feature> features) {
     validate(input);
-    Plan<Action> plan = Planning.run(Features.tasks(), input);
+    Plan<Action> plan = Planning.run(Features.tasks(features), input);
     new ChangeGuard(input).refuseDuringCaRotation(plan);
     return plan;
   }

@@ -1,10 +1,10 @@
 package dev.mainstay.cluster.changes;
 
-import dev.mainstay.cluster.hosts.EncryptionState;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostService;
+import dev.mainstay.cluster.facts.EncryptionState;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostService;
+import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.cluster.kubeadm.StaticPod;
-import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.model.BuiltInAddon;
@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the protections that a cluster would lose because its file omits a key, as an outdated
@@ -55,13 +56,6 @@ final class Protections {
               spec -> spec.security().encryptSecrets() || EffectiveSpec.hasOwnEncryption(spec),
               file -> file.get(OptOut.SECRETS_ENCRYPTION),
               (_, host) -> encryptsSecrets(host.runtime().encryption())),
-          new Protection(
-              "addons.ingress.https",
-              "HTTPS for the domains of the ingress",
-              spec -> IngressSpec.of(spec).https().isPresent(),
-              // Autopilot changes no add-on, and its configuration is newer than a restored one.
-              file -> !file.has(BuiltInAddon.INGRESS) || file.get(EffectiveSpec.AS_APPLIED),
-              (_, _) -> false),
           profile(Profile.BASELINE),
           profile(Profile.CIS),
           new Protection(
@@ -105,7 +99,11 @@ final class Protections {
   private Protections() {}
 
   static List<Loss> dropped(ClusterState cluster) {
-    return ALL.stream()
+    Stream<Protection> domains =
+        cluster.facts().recorded().flatMap(stored -> IngressSpec.of(stored).https()).stream()
+            .flatMap(https -> https.domains().stream())
+            .map(Protections::https);
+    return Stream.concat(ALL.stream(), domains)
         .filter(protection -> protection.isDropped(cluster))
         .map(protection ->
             Loss.ofProtection(
@@ -116,6 +114,20 @@ final class Protections {
 
   private static boolean encryptsSecrets(EncryptionState master) {
     return master.flag().isPresent() && (master.isUsersOwn() || master.mayEncrypt());
+  }
+
+  private static Protection https(String domain) {
+    return new Protection(
+        "addons.ingress.https",
+        "HTTPS for " + domain,
+        spec ->
+            IngressSpec.of(spec)
+                .https()
+                .filter(https -> https.domains().contains(domain))
+                .isPresent(),
+        // Autopilot changes no add-on, and its configuration is newer than a restored one.
+        file -> !file.has(BuiltInAddon.INGRESS) || file.get(EffectiveSpec.AS_APPLIED),
+        (_, _) -> false);
   }
 
   private static Protection profile(Profile profile) {

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.certificates.serving.ServingRequests;
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.nodes.join.JoinAction;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * Compares every certificate and key of the existing nodes before and after a run. Only a renewal
  * that was in the plan may change one.
  */
-public final class ProveCertificates {
+public record ProveCertificates(Hosts hosts) {
   private static final Duration SHORT = Duration.ofSeconds(30);
   // kubelet renews these by itself, whenever it likes; the second where serverTLSBootstrap is set
   private static final List<String> KUBELETS_OWN =
@@ -35,12 +35,6 @@ public final class ProveCertificates {
           "/var/lib/kubelet/pki/kubelet-server-",
           // automatic renewal deletes it when the kubelet has recovered
           "/etc/kubernetes/bootstrap-kubelet.conf");
-
-  private final Hosts hosts;
-
-  public ProveCertificates(Hosts hosts) {
-    this.hosts = hosts;
-  }
 
   /**
    * The SHA-256 digests of one file before and after the run, in lower-case hexadecimal.
@@ -142,11 +136,8 @@ public final class ProveCertificates {
 
   /** Whether the node was one, and was not made anew by the run, as after a join that broke off. */
   private static boolean isKept(Changes changes, NodeName node) {
-    return changes
-            .facts()
-            .host(node)
-            .map(host -> host.isNode() && !host.bindings().fingerprints().isEmpty())
-            .orElse(false)
+    return changes.facts().host(node).filter(HostFacts::isNode).isPresent()
+        && !before(changes, node).isEmpty()
         && changes.plan().steps().stream()
             .noneMatch(step ->
                 step.action() instanceof JoinAction.CleanUp(NodeSpec reset)
@@ -154,11 +145,7 @@ public final class ProveCertificates {
   }
 
   private static Map<String, String> before(Changes changes, NodeName node) {
-    return changes
-        .facts()
-        .host(node)
-        .map(host -> host.bindings().fingerprints())
-        .orElseThrow(() -> new IllegalArgumentException(node.value()));
+    return changes.facts().host(node).orElseThrow().bindings().fingerprints();
   }
 
   /** Certificate authorities and the key that signs service accounts are never renewed. */

@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.changes;
 
 import dev.mainstay.cluster.Features;
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
-import dev.mainstay.cluster.checks.cluster.MissingNetwork;
-import dev.mainstay.cluster.hosts.HostError;
+import dev.mainstay.cluster.facts.HostError;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.MissingNetwork;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.network.pods.PodNetworkFeature;
 import dev.mainstay.cluster.nodes.join.PlanJoins;
@@ -12,7 +12,6 @@ import dev.mainstay.cluster.nodes.settings.FindLostEdits;
 import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ObservationError;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.plan.Action;
@@ -160,7 +159,7 @@ final class ReviewPlan {
     if (plan.steps().stream().anyMatch(step -> step.action().drains().isPresent())) {
       subjects.add("coredns");
     }
-    List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
+    List<NodeSpec> masters = facts.readyMasters(spec);
     if (subjects.isEmpty() || masters.isEmpty()) {
       return List.of();
     }

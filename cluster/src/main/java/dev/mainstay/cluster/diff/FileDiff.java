@@ -1,11 +1,11 @@
 package dev.mainstay.cluster.diff;
 
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Worded;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -25,18 +25,14 @@ public record FileDiff(
     Content content,
     List<String> lines) {
   /** What happens to the file. */
-  public enum Change {
+  public enum Change implements Worded {
     CREATED,
     MODIFIED,
-    DELETED;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    DELETED
   }
 
   /** What {@code lines} shows, or why it is empty. */
-  public enum Content {
+  public enum Content implements Worded {
     /** Every changed line. */
     SHOWN,
     /** The predictable lines of a file that the kubeadm of another version will generate. */
@@ -49,11 +45,7 @@ public record FileDiff(
     /** kubeadm generates the file when the node joins. */
     GENERATED,
     /** The host did not return the current file. */
-    UNREADABLE;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    UNREADABLE
   }
 
   public FileDiff {

@@ -1,10 +1,10 @@
 package dev.mainstay.cluster.discovery;
 
-import dev.mainstay.cluster.hosts.HostsFile;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.remote.GoJson;
-import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.facts.HostReport;
+import dev.mainstay.cluster.facts.HostsFile;
+import dev.mainstay.cluster.facts.NodeIdentity;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.NodeName;
@@ -12,7 +12,6 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -28,11 +27,11 @@ record Machine(
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
   static Machine read(Hosts hosts, NodeSpec node) throws InterruptedException {
-    Map<String, List<String>> lines =
-        KeyedLines.parse(
+    HostReport lines =
+        HostReport.parse(
             new RemoteScripts(hosts)
                 .read(node, "identifying the machine", "discovery/identify", List.of(), DEADLINE));
-    UnaryOperator<String> value = key -> String.join("\n", lines.getOrDefault(key, List.of()));
+    UnaryOperator<String> value = key -> String.join("\n", lines.all(key));
     return new Machine(
         Optional.of(value.apply("node-json"))
             .filter(json -> !json.isEmpty())
@@ -40,9 +39,7 @@ record Machine(
             .filter(its -> !its.node().isEmpty()),
         value.apply("machine-id"),
         new HostsFile(value.apply("hosts") + "\n").generation(),
-        lines.getOrDefault("address", List.of()).stream()
-            .flatMap(text -> Address.parse(text).stream())
-            .toList());
+        lines.all("address").stream().flatMap(text -> Address.parse(text).stream()).toList());
   }
 
   /** Whether its identity names another node or another cluster. */

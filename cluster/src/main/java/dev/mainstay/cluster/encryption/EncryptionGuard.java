@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.encryption;
 
-import dev.mainstay.cluster.hosts.EncryptionState;
+import dev.mainstay.cluster.facts.EncryptionState;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.HostFile;
@@ -35,13 +35,12 @@ public record EncryptionGuard(Hosts hosts) {
         .states()
         .forEach((master, state) -> state.flag().ifPresent(path -> paths.put(master, path)));
     // once a master has the new file, only finishing the change makes the masters agree again
+    String digest = HostFile.sha256(wanted);
     if (paths.entrySet().stream()
         .anyMatch(path ->
-            facts
-                .host(path.getKey().name())
-                .filter(host ->
-                    HostFile.sha256(wanted).equals(host.installed().files().get(path.getValue())))
-                .isPresent())) {
+            facts.hostMatches(
+                path.getKey(),
+                host -> digest.equals(host.installed().files().get(path.getValue()))))) {
       return;
     }
     Queries queries = new Queries(hosts);

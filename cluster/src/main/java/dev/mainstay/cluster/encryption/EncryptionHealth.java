@@ -2,7 +2,7 @@ package dev.mainstay.cluster.encryption;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.EncryptionState;
+import dev.mainstay.cluster.facts.EncryptionState;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.model.ClusterSpec;

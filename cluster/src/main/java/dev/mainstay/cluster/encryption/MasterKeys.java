@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.encryption;
 
-import dev.mainstay.cluster.hosts.EncryptionState;
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.EncryptionState;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;

@@ -1,10 +1,10 @@
 package dev.mainstay.cluster.encryption;
 
-import static dev.mainstay.cluster.hosts.EncryptionState.IDENTITY;
+import static dev.mainstay.cluster.facts.EncryptionState.IDENTITY;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.encryption.SecretsAction.Restart;
-import dev.mainstay.cluster.hosts.EncryptionState;
+import dev.mainstay.cluster.facts.EncryptionState;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.encryption;
 
-import static dev.mainstay.cluster.hosts.EncryptionState.IDENTITY;
+import static dev.mainstay.cluster.facts.EncryptionState.IDENTITY;
 
 import java.util.Collection;
 import java.util.Comparator;

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.encryption;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.nodes.reconfigure.NodeDrift;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -29,14 +29,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Encrypts all Secrets with a new key, or finishes a rotation that was interrupted. */
-public final class RotateKey {
-  private final Hosts hosts;
-  private final Observe observe;
-
-  public RotateKey(Hosts hosts, Clock clock) {
-    this.hosts = hosts;
-    this.observe = new Observe(hosts, clock);
-  }
+public record RotateKey(Hosts hosts, Clock clock) {
 
   /**
    * A planned rotation.
@@ -52,7 +45,7 @@ public final class RotateKey {
    * @throws Failure.Refused unless encryption is on and the masters match the cluster file
    */
   public Rotation plan(ClusterSpec file) throws InterruptedException {
-    ClusterFacts facts = observe.all(file);
+    ClusterFacts facts = new Observe(hosts, clock).all(file);
     StoredFormat.refuseNewer(facts);
     facts.requireManaged(file);
     ClusterSpec spec = file.with(EffectiveSpec.of(file, facts).security());

@@ -3,7 +3,7 @@ package dev.mainstay.cluster.encryption;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.encryption.SecretsAction.Restart;
-import dev.mainstay.cluster.hosts.EncryptionState;
+import dev.mainstay.cluster.facts.EncryptionState;
 import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.KeyedLines;

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.etcd;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.bundle.Digests;
 import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
@@ -33,7 +34,6 @@ import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -53,20 +53,12 @@ import java.util.OptionalInt;
  * <p>A file that has its final name and a record was verified and arrived complete. Any other
  * snapshot exists only as a {@code .part} file.
  */
-public final class BackupEtcd {
+public record BackupEtcd(Hosts hosts, Clock clock) {
   private static final Duration DEADLINE = Duration.ofHours(2);
 
   private static final Duration READING = Duration.ofMinutes(1);
 
   private static final int BUFFER = 256 * 1024;
-
-  private final Hosts hosts;
-  private final Clock clock;
-
-  public BackupEtcd(Hosts hosts, Clock clock) {
-    this.hosts = hosts;
-    this.clock = clock;
-  }
 
   /**
    * The options of a backup.
@@ -185,26 +177,19 @@ public final class BackupEtcd {
       MessageDigest written = BackupFile.sha256();
       BackupRecord record = receive(source, open(part, written, recipients));
       if (!recipients.isEmpty()) {
-        record =
-            record.with(
-                new BackupRecord.Encrypted(recipients, HexFormat.of().formatHex(written.digest())));
+        record = record.with(new BackupRecord.Encrypted(recipients, Digests.hex(written)));
       }
       Optional<String> keys = keys(source, record, failed);
       BackupFolder.keep(part, file);
       // those of an earlier file of this name
       Files.deleteIfExists(BackupFile.keysOf(file));
       if (keys.isPresent()) {
-        keepKeys(keys.get(), file, recipients);
+        keepBeside(
+            BackupFile.keysOf(file), keys.get().getBytes(StandardCharsets.US_ASCII), recipients);
       }
-      Path json = BackupFile.recordOf(file);
-      Path jsonPart = BackupFolder.part(json);
-      try {
-        Files.writeString(jsonPart, record.text());
-        // one of a file that is no longer there may be left
-        BackupFolder.keepAnew(jsonPart, json);
-      } finally {
-        Files.deleteIfExists(jsonPart);
-      }
+      // one of a file that is no longer there may be left
+      keepBeside(
+          BackupFile.recordOf(file), record.text().getBytes(StandardCharsets.UTF_8), List.of());
       return record;
     } finally {
       Files.deleteIfExists(part);
@@ -222,12 +207,9 @@ public final class BackupEtcd {
       return Optional.empty();
     }
     Output output =
-        hosts
-            .login(source)
-            .run(
-                RemoteCommand.of(
-                        Scripts.script("etcd/authorities"), isEncrypted ? "all" : "encryption")
-                    .within(READING));
+        new RemoteScripts(hosts)
+            .tryRun(
+                source, "etcd/authorities", List.of(isEncrypted ? "all" : "encryption"), READING);
     BackupKeys keys = new BackupKeys(output.isSuccess() ? output.stdout() : "");
     if (!keys.decryptSecretsOf(record)) {
       throw new Failure.Failed(
@@ -246,12 +228,12 @@ public final class BackupEtcd {
         .filter(_ -> keys.hasAuthorities() || record.encryptionConfig().isPresent());
   }
 
-  private static void keepKeys(String keys, Path file, List<String> recipients) throws IOException {
-    Path beside = BackupFile.keysOf(file);
+  private static void keepBeside(Path beside, byte[] content, List<String> recipients)
+      throws IOException {
     Path part = BackupFolder.part(beside);
     try {
       try (OutputStream out = open(part, BackupFile.sha256(), recipients)) {
-        out.write(keys.getBytes(StandardCharsets.US_ASCII));
+        out.write(content);
       }
       BackupFolder.keepAnew(part, beside);
     } finally {
@@ -287,12 +269,12 @@ public final class BackupEtcd {
                     EtcdError.SNAPSHOT_TRANSFER_FAILED,
                     source.name() + ": the snapshot has an invalid header: " + sink.header(),
                     "Run the same command again."));
-    if (sink.bytes() != record.size() || !sink.sha256().equals(record.sha256())) {
+    String received = sink.sha256();
+    if (sink.bytes() != record.size() || !received.equals(record.sha256())) {
       throw new Failure.Failed(
           EtcdError.SNAPSHOT_TRANSFER_FAILED,
           "%s: the snapshot is incomplete or corrupt: received %d bytes with SHA-256 %s, but expected %d bytes with %s"
-              .formatted(
-                  source.name(), sink.bytes(), sink.sha256(), record.size(), record.sha256()),
+              .formatted(source.name(), sink.bytes(), received, record.size(), record.sha256()),
           "Run the same command again.");
     }
     return record;
@@ -335,7 +317,7 @@ public final class BackupEtcd {
     private final StringBuilder header = new StringBuilder();
     private boolean inBody;
     private long bytes;
-    private Optional<String> sha256 = Optional.empty();
+
     private Optional<IOException> broken = Optional.empty();
 
     SnapshotSink(OutputStream target) {
@@ -387,11 +369,9 @@ public final class BackupEtcd {
       return bytes;
     }
 
+    /** Call it once: it resets the digest. */
     String sha256() {
-      if (sha256.isEmpty()) {
-        sha256 = Optional.of(HexFormat.of().formatHex(digest.digest()));
-      }
-      return sha256.get();
+      return Digests.hex(digest);
     }
   }
 }

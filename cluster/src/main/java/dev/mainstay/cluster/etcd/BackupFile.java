@@ -2,6 +2,7 @@ package dev.mainstay.cluster.etcd;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.bundle.Digests;
 import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -137,7 +137,7 @@ public record BackupFile(
               ? "decryption failed before the end of the file: " + broken.getMessage()
               : "reading failed before the end of the file: " + broken.getMessage());
     }
-    Checked checked = new Checked(size, HexFormat.of().formatHex(whole.digest()));
+    Checked checked = new Checked(size, Digests.hex(whole));
     if (!Arrays.equals(tail, body.digest())) {
       throw broken(
           "it is truncated or damaged (the checksum at the end of the file does not match)");
@@ -176,10 +176,6 @@ public record BackupFile(
   }
 
   public static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (java.security.NoSuchAlgorithmException never) {
-      throw new IllegalStateException(never);
-    }
+    return Digests.sha256();
   }
 }

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.etcd;
 
-import dev.mainstay.cluster.remote.GoJson;
+import dev.mainstay.controller.api.GoJson;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,42 +53,6 @@ public record BackupRecord(
   private static final ObjectMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
   private static final int FORMAT = 1;
-
-  /** The record of a snapshot whose Secrets are not encrypted at rest. */
-  public BackupRecord(
-      String cluster,
-      String clusterId,
-      String etcdCluster,
-      String from,
-      String role,
-      Instant at,
-      String etcd,
-      long revision,
-      long compacted,
-      long hash,
-      long keys,
-      int members,
-      long size,
-      String sha256,
-      Optional<Encrypted> encrypted) {
-    this(
-        cluster,
-        clusterId,
-        etcdCluster,
-        from,
-        role,
-        at,
-        etcd,
-        revision,
-        compacted,
-        hash,
-        keys,
-        members,
-        size,
-        sha256,
-        encrypted,
-        Optional.empty());
-  }
 
   /**
    * The recipients and the digest of an encrypted backup.

@@ -9,7 +9,6 @@ import dev.mainstay.cluster.etcd.members.EtcdFacts;
 import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -18,8 +17,6 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.RemoteCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -213,15 +210,10 @@ public final class BackupSource implements AutoCloseable {
   private static void read(
       Hosts hosts, NodeSpec master, Backup backup, String suffix, OutputStream out)
       throws InterruptedException {
-    RemoteCommand command =
-        RemoteCommand.of(
-            Scripts.script("etcd/read-backup"),
-            backup.file() + suffix,
-            suffix.isEmpty() ? "required" : "optional");
-    Output output = hosts.login(master).run(command.within(DEADLINE), out);
-    if (!output.isSuccess()) {
-      throw RemoteScripts.failure(master, "reading a backup", output);
-    }
+    List<String> arguments =
+        List.of(backup.file() + suffix, suffix.isEmpty() ? "required" : "optional");
+    new RemoteScripts(hosts)
+        .stream(master, "reading a backup", "etcd/read-backup", arguments, out, DEADLINE);
   }
 
   @Override

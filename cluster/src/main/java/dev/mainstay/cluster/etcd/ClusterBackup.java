@@ -61,7 +61,9 @@ public final class ClusterBackup {
     }
     // the first master gets the encryption keys for Secrets together with the CA keys
     return new ClusterBackup(
-        record, new Snapshot(VerifyBackup.stream(file), checked, record.clusterId()), files);
+        record,
+        new Snapshot(VerifyBackup.stream(file), checked, record.clusterId(), Optional.empty()),
+        files);
   }
 
   private static Failure keysMissing(String but) {

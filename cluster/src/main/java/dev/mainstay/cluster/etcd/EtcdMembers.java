@@ -5,7 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.etcd.members.Peers;
 import dev.mainstay.cluster.etcd.members.Quorum;
-import dev.mainstay.cluster.hosts.DiskUsage;
+import dev.mainstay.cluster.facts.DiskUsage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterName;
@@ -13,9 +13,9 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.Worded;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The members of etcd and the state of its quorum.
@@ -63,17 +63,12 @@ public record EtcdMembers(
   }
 
   /** The role of a member. */
-  public enum Role {
+  public enum Role implements Worded {
     LEADER,
     VOTER,
     LEARNER,
     /** It has no vote that anybody knows of: it is no member, or cannot be asked. */
-    NONE;
-
-    /** The constant in lower case, as in the JSON. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    NONE
   }
 
   /**

@@ -89,10 +89,7 @@ public record HandOverBackups(RemoteScripts remote, NodeSpec from, NodeSpec to) 
                 Thread.currentThread().interrupt();
               }
             });
-    Optional<Failure> failure = Objects.requireNonNull(unread.get());
-    if (failure.isPresent()) {
-      throw failure.get();
-    }
+    Failure.throwIfPresent(Objects.requireNonNull(unread.get()));
     return isIntact;
   }
 

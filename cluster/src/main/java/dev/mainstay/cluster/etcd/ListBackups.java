@@ -8,6 +8,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Worded;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.Hosts;
 import java.io.File;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -29,31 +29,15 @@ import java.util.stream.Stream;
  * Lists the verified backups of a cluster, in a directory on the control machine, on the masters
  * and in the bucket. Changes nothing and works without etcd.
  */
-public final class ListBackups {
+public record ListBackups(Hosts hosts, Clock clock) {
   private static final int BUCKET_WINDOW = 16;
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
-  private final Hosts hosts;
-  private final Clock clock;
-
-  public ListBackups(Hosts hosts) {
-    this(hosts, Clock.systemUTC());
-  }
-
-  public ListBackups(Hosts hosts, Clock clock) {
-    this.hosts = hosts;
-    this.clock = clock;
-  }
-
   /** Where a backup is stored. */
-  public enum Location {
+  public enum Location implements Worded {
     LOCAL,
     MASTER,
-    BUCKET;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    BUCKET
   }
 
   /**

@@ -9,9 +9,9 @@ import dev.mainstay.cluster.etcd.members.EtcdFacts;
 import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
 import dev.mainstay.cluster.etcd.members.Peers;
-import dev.mainstay.cluster.hosts.DiskUsage;
-import dev.mainstay.cluster.hosts.EtcdCrash;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.DiskUsage;
+import dev.mainstay.cluster.facts.EtcdCrash;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
@@ -68,8 +68,7 @@ public record ListMembers(Hosts hosts) {
                       || step == EtcdFacts.Restoring.Step.SWAPPED)
               .isEmpty();
       if (member.isEmpty() && view.status(master).isEmpty()) {
-        if (mayAnswer
-            && view.of(master).map(one -> one.stage() == Stage.PROVISIONED).orElse(false)) {
+        if (mayAnswer && view.hostMatches(master, one -> one.stage() == Stage.PROVISIONED)) {
           problems.add(doesNotAnswer(view, master));
         }
         continue;
@@ -116,12 +115,12 @@ public record ListMembers(Hosts hosts) {
             .collect(Collectors.toSet());
     Set<String> answering =
         view.reachable().stream()
-            .filter(master -> view.status(master).map(one -> !one.learner()).orElse(false))
+            .filter(master -> view.statusMatches(master, one -> !one.learner()))
             .map(master -> master.name().value())
             .collect(Collectors.toSet());
     severalClusters(view, problems);
     if (view.reachable().stream()
-        .anyMatch(master -> view.status(master).map(EtcdFacts.Status::full).orElse(false))) {
+        .anyMatch(master -> view.statusMatches(master, EtcdFacts.Status::full))) {
       problems.add(EtcdMembers.FULL);
     }
     Peers peers = view.peers();
@@ -143,7 +142,7 @@ public record ListMembers(Hosts hosts) {
   private static Row row(
       EtcdView view, NodeSpec master, Optional<EtcdFacts.Member> member, long leaderIndex) {
     Optional<EtcdFacts.Status> status = view.status(master);
-    boolean healthy = view.of(master).map(EtcdFacts::healthy).orElse(false);
+    boolean healthy = view.hostMatches(master, EtcdFacts::healthy);
     boolean learner =
         member
             .map(EtcdFacts.Member::learner)

@@ -17,11 +17,8 @@ import java.util.Optional;
  */
 public record Snapshot(
     Stdin bytes, BackupFile.Checked checked, String cluster, Optional<Secret> encryptionConfig) {
-  public static final Snapshot NONE = new Snapshot(Stdin.EMPTY, new BackupFile.Checked(0, ""), "");
-
-  public Snapshot(Stdin bytes, BackupFile.Checked checked, String cluster) {
-    this(bytes, checked, cluster, Optional.empty());
-  }
+  public static final Snapshot NONE =
+      new Snapshot(Stdin.EMPTY, new BackupFile.Checked(0, ""), "", Optional.empty());
 
   /**
    * Restores it next to the data of the member {@code name}. {@code members} has the form {@code

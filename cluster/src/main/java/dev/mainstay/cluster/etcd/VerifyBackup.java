@@ -3,7 +3,7 @@ package dev.mainstay.cluster.etcd;
 import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -29,16 +29,10 @@ import tools.jackson.databind.json.JsonMapper;
  * Verifies a backup by reading the whole file and restoring it into a temporary directory on a
  * master.
  */
-public final class VerifyBackup {
+public record VerifyBackup(Hosts hosts) {
   private static final Duration DEADLINE = Duration.ofHours(2);
   // what a master says that is not fit to verify anything just now
   private static final int NOT_HERE = 75;
-
-  private final Hosts hosts;
-
-  public VerifyBackup(Hosts hosts) {
-    this.hosts = hosts;
-  }
 
   /**
    * The result of a verification.
@@ -223,9 +217,7 @@ public final class VerifyBackup {
             "Run the same command again.");
       }
     }
-    if (cannot.isPresent()) {
-      throw cannot.get();
-    }
+    Failure.throwIfPresent(cannot);
     return Optional.empty();
   }
 
@@ -233,8 +225,7 @@ public final class VerifyBackup {
   private static Set<NodeSpec> candidates(EtcdView view) {
     Set<NodeSpec> candidates = new LinkedHashSet<>(view.sources());
     view.reachable().stream()
-        .filter(master ->
-            view.of(master).map(one -> one.stage().compareTo(Stage.JOINED) >= 0).orElse(false))
+        .filter(master -> view.hostMatches(master, one -> one.stage().compareTo(Stage.JOINED) >= 0))
         .forEach(candidates::add);
     return candidates;
   }

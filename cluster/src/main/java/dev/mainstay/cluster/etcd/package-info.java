@@ -1,7 +1,4 @@
-/**
- * Creates, lists and verifies etcd backups, and lists the members. Its released classes keep this
- * package.
- */
+/** Creates, lists and verifies etcd backups, and lists the members. */
 @NullMarked
 package dev.mainstay.cluster.etcd;
 

@@ -8,26 +8,22 @@ import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.steps.NodeScript;
-import dev.mainstay.cluster.steps.StepContext;
-import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.Step;
-import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.SshError;
 import java.time.Clock;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** Frees the stateful pods of a node after a person has confirmed that its machine is off. */
@@ -41,6 +37,13 @@ public record ConfirmFence(Hosts hosts, Clock clock) {
           SshError.SSH_HOST_UNRESOLVED,
           SshError.JUMP_FORWARDING_FAILED,
           SshError.PROXY_COMMAND_FAILED);
+
+  private record Fence(NodeSpec master, NodeName node, String kubernetesName) implements Action {
+    boolean run(RemoteScripts remote) throws InterruptedException {
+      new ChangeVerdict(remote, master, "fencing " + node).confirmOff(kubernetesName, "A person");
+      return true;
+    }
+  }
 
   /** Observes the cluster and plans. The plan is empty if the node is already fenced. */
   public Plan<Action> plan(ClusterSpec spec, NodeSpec node) throws InterruptedException {
@@ -78,7 +81,7 @@ public record ConfirmFence(Hosts hosts, Clock clock) {
     if (Verdicts.isFenced(kube)) {
       return new Plan<>(List.of());
     }
-    NodeSpec master = Observe.ready(spec, facts.hosts()).getFirst();
+    NodeSpec master = facts.readyMasters(spec).getFirst();
     Step<Action> step =
         Steps.onNode(
             PHASE,
@@ -88,19 +91,11 @@ public record ConfirmFence(Hosts hosts, Clock clock) {
                 + " Kubernetes deletes its pods and detaches their volumes",
             Disruption.NODE,
             Set.of(),
-            new NodeScript(
-                master,
-                "fencing " + node.name(),
-                "failover/confirm-off",
-                List.of(kube.name()),
-                StepContext.API_DEADLINE));
+            new Fence(master, node.name(), kube.name()));
     return new Plan<>(List.of(new Phase<>(PHASE, "fence the node", List.of(step))));
   }
 
-  public Map<Step<Action>, StepResult> run(
-      Plan<Action> plan, List<RunListener<Action>> listeners, StopSignal stop)
-      throws InterruptedException {
-    return new Apply<>(NodeScript.runner(new RemoteScripts(hosts, stop)), listeners, stop)
-        .run(plan);
+  public StepRunner<Action> runner(StopSignal stop) {
+    return (step, _) -> ((Fence) step.action()).run(new RemoteScripts(hosts, stop));
   }
 }

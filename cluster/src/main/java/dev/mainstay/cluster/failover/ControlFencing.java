@@ -89,7 +89,7 @@ public record ControlFencing(Hosts hosts, ClusterSpec spec, Clock clock) {
         KubeClient.doing(
             "changing the limits of fencing",
             new RemoteScripts(hosts),
-            Observe.ready(spec, facts.hosts()).getFirst());
+            facts.readyMasters(spec).getFirst());
     if (api.find(ApiRequest.get(HttpKubernetes.FENCING)).isEmpty()) {
       ApiKind kind = ApiKind.CONFIG_MAP;
       api.change(

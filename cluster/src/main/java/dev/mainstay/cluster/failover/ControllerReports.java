@@ -3,7 +3,7 @@ package dev.mainstay.cluster.failover;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.cluster.etcd.members.Quorum;
-import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.report.NodeReport;
@@ -64,18 +64,17 @@ public record ControllerReports(Map<NodeName, Controller> byMaster) {
 
   /** Reads the output of {@code report.sh}. */
   static Optional<Controller> parse(ClusterSpec spec, String output) {
-    Map<String, List<String>> lines = KeyedLines.parse(output);
-    Function<String, String> value =
-        key -> String.join("", lines.getOrDefault(key, List.of())).strip();
+    HostReport lines = HostReport.parse(output);
+    Function<String, String> value = key -> String.join("", lines.all(key)).strip();
     if (!value.apply("started").matches("\\d{1,12}")) {
       return Optional.empty();
     }
-    boolean isEarlier = lines.containsKey("earlier");
+    boolean isEarlier = lines.has("earlier");
     Optional<Report> report;
     try {
       report =
           isEarlier
-              ? Optional.of(ofEarlier(spec, lines.getOrDefault("dead", List.of())))
+              ? Optional.of(ofEarlier(spec, lines.all("dead")))
               : Math.abs(Long.parseLong(value.apply("age"))) > FRESH_SECONDS
                   ? Optional.empty()
                   : Optional.of(Json.read(value.apply("report").getBytes(UTF_8), Report.class));

@@ -8,7 +8,6 @@ import dev.mainstay.bundle.tools.ControllerProgram;
 import dev.mainstay.bundle.tools.JavaRuntime;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Milestone;
@@ -18,7 +17,9 @@ import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.remote.Queries;
-import dev.mainstay.cluster.steps.ApiScript;
+import dev.mainstay.cluster.steps.RunnableAction;
+import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -98,6 +99,19 @@ public final class FailoverFeature implements Feature {
             .reportedAs(FailoverError.NODE_DECLARED_DEAD, FailoverError.NODE_RETURNED));
   }
 
+  private record ClearVerdicts(List<String> nodes) implements RunnableAction {
+    @Override
+    public boolean run(StepContext context, Progress progress) throws InterruptedException {
+      nodes.forEach(
+          new ChangeVerdict(
+                  context.remote(),
+                  context.controlPlane().readyMaster(),
+                  "removing the failover taints")
+              ::clear);
+      return true;
+    }
+  }
+
   /** Without the service, only an apply removes the taints. A fenced node must have returned. */
   private static void clearVerdicts(Planning plan) {
     if (plan.spec().get(FailoverKeys.FAILOVER).isFast()) {
@@ -115,7 +129,7 @@ public final class FailoverFeature implements Feature {
               FailoverReason.VERDICT_OBSOLETE,
               "remove the failover taints from " + String.join(", ", nodes),
               plan.after(Milestone.API_AVAILABLE, Milestone.HOSTS_PREPARED),
-              new ApiScript("removing the failover taints", "failover/clear", nodes));
+              new ClearVerdicts(nodes));
       plan.reach(Milestone.API_CONFIGURED, Set.of(id));
     }
   }
@@ -130,8 +144,7 @@ public final class FailoverFeature implements Feature {
       return List.of();
     }
     Queries queries = new Queries(hosts);
-    ControllerReports reports =
-        ControllerReports.query(queries, spec, Observe.ready(spec, facts.hosts()));
+    ControllerReports reports = ControllerReports.query(queries, spec, facts.readyMasters(spec));
     List<Problem> problems = new ArrayList<>();
     try {
       problems.addAll(

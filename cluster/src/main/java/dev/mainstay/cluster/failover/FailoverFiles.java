@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.failover;
 
-import dev.mainstay.cluster.hosts.HostService;
-import dev.mainstay.cluster.network.proxy.FailoverChecks;
+import dev.mainstay.cluster.facts.HostService;
 import dev.mainstay.cluster.pipeline.NodeFiles;
+import dev.mainstay.cluster.proxy.FailoverChecks;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.LocalFile;
 import dev.mainstay.cluster.remote.Scripts;

@@ -6,7 +6,6 @@ import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.controller.api.ConfigMap;
 import dev.mainstay.controller.api.Json;
@@ -37,8 +36,9 @@ record FailoverRecords(Map<NodeName, State> states, Optional<Budget> budget) {
   /** Throws a {@link Failure} if no master provides them. */
   static FailoverRecords query(Queries queries, ClusterSpec spec, ClusterFacts facts)
       throws InterruptedException {
+    // The first master is busy with the other queries of the status.
     List<ApiResponse> responses =
-        KubeClient.checking(SUBJECT, queries.remote(), Observe.ready(spec, facts.hosts()))
+        KubeClient.checking(SUBJECT, queries.remote(), facts.readyMasters(spec).reversed())
             .within(TIMEOUT)
             .read(
                 List.of(

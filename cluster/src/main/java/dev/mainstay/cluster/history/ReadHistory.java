@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.history;
 
-import dev.mainstay.cluster.remote.GoJson;
-import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -60,18 +60,18 @@ public record ReadHistory(Hosts hosts) {
   }
 
   static Optional<NodeHistory> parse(NodeName node, String output) {
-    Map<String, List<String>> lines = KeyedLines.parse(output);
-    return lines.getOrDefault("now", List.of()).stream()
+    HostReport lines = HostReport.parse(output);
+    return lines.all("now").stream()
         .filter(now -> now.matches("[0-9]{1,12}"))
         .findFirst()
         .map(now ->
             new NodeHistory(
                 node.value(),
-                lines.getOrDefault("run", List.of()).stream()
+                lines.all("run").stream()
                     .flatMap(json -> GoJson.tryRead(json, RunRecord.class).stream())
                     .filter(run -> !run.id().isEmpty())
                     .toList(),
-                lines.getOrDefault("failover", List.of()).stream()
+                lines.all("failover").stream()
                     .flatMap(line -> Failover.parse(node, line).stream())
                     .toList(),
                 Instant.ofEpochSecond(Long.parseLong(now)).minus(OVERLAP)));

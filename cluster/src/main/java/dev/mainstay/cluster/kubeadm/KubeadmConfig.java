@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.kubeadm;
 
+import dev.mainstay.cluster.api.OrderedMap;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.CertificateSpec;
@@ -95,7 +96,7 @@ public final class KubeadmConfig {
     init.put("localAPIEndpoint", localEndpoint(node));
     init.put(
         "nodeRegistration",
-        ordered("name", spec.kubernetesName(node).value(), "criSocket", CRI_SOCKET));
+        OrderedMap.of("name", spec.kubernetesName(node).value(), "criSocket", CRI_SOCKET));
     return init;
   }
 
@@ -139,9 +140,8 @@ public final class KubeadmConfig {
   /** The document for {@code kubeadm join} of {@code node}, by the discovery file. */
   public static String join(ClusterSpec spec, NodeSpec node, HostTraits traits, String token) {
     Map<String, Object> join = document("JoinConfiguration");
-    Map<String, Object> discovery = new LinkedHashMap<>();
-    discovery.put("file", Map.of("kubeConfigPath", DISCOVERY));
-    discovery.put("tlsBootstrapToken", token);
+    Map<String, Object> discovery =
+        OrderedMap.of("file", Map.of("kubeConfigPath", DISCOVERY), "tlsBootstrapToken", token);
     join.put("discovery", discovery);
     if (node.isMaster()) {
       join.put("controlPlane", Map.of("localAPIEndpoint", localEndpoint(node)));
@@ -160,19 +160,21 @@ public final class KubeadmConfig {
     config.put(
         "clusters",
         List.of(
-            ordered(
+            OrderedMap.of(
                 "name",
                 "cluster",
                 "cluster",
-                ordered(
+                OrderedMap.of(
                     "server",
                     "https://" + spec.endpoint(),
                     "certificate-authority-data",
                     caBase64))));
-    config.put("users", List.of(ordered("name", "join", "user", Map.of("token", token))));
+    config.put("users", List.of(OrderedMap.of("name", "join", "user", Map.of("token", token))));
     config.put(
         "contexts",
-        List.of(ordered("name", "join", "context", ordered("cluster", "cluster", "user", "join"))));
+        List.of(
+            OrderedMap.of(
+                "name", "join", "context", OrderedMap.of("cluster", "cluster", "user", "join"))));
     config.put("current-context", "join");
     return dump(config);
   }
@@ -293,7 +295,7 @@ public final class KubeadmConfig {
     }
     cluster.put(
         "networking",
-        ordered(
+        OrderedMap.of(
             "podSubnet",
             spec.network().pods().toString(),
             "serviceSubnet",
@@ -314,13 +316,10 @@ public final class KubeadmConfig {
     flags.put("etcd-servers", LOCAL_ETCD);
     flags.putIfAbsent(
         ApiServerSettings.SHUTDOWN_DELAY.getKey(), ApiServerSettings.SHUTDOWN_DELAY.getValue());
-    List<String> names = new ArrayList<>();
-    names.add("127.0.0.1");
-    names.add("localhost");
-    names.add(spec.domain().endpointName());
-    names.add(wildcard);
+    List<String> names =
+        new ArrayList<>(List.of("127.0.0.1", "localhost", spec.domain().endpointName(), wildcard));
     names.addAll(spec.certSANs());
-    Map<String, Object> apiServer = ordered("certSANs", names, "extraArgs", arguments(flags));
+    Map<String, Object> apiServer = OrderedMap.of("certSANs", names, "extraArgs", arguments(flags));
     List<ApiServerSettings.Volume> volumes = ApiServerSettings.of(spec, Set.of()).volumes();
     if (!volumes.isEmpty()) {
       apiServer.put(
@@ -344,7 +343,7 @@ public final class KubeadmConfig {
     etcd.put(
         "extraEnvs",
         List.of(
-            ordered(
+            OrderedMap.of(
                 "name",
                 "NODE_NAME",
                 "valueFrom",
@@ -386,7 +385,7 @@ public final class KubeadmConfig {
     proxy.put("kind", "KubeProxyConfiguration");
     proxy.put("mode", KUBE_PROXY_MODE);
     if (!traits.conntrackWritable()) {
-      proxy.put("conntrack", ordered("maxPerCore", 0, "min", 0));
+      proxy.put("conntrack", OrderedMap.of("maxPerCore", 0, "min", 0));
     }
     proxy.putAll(new TreeMap<>(spec.settings().kubeProxy()));
     return proxy;
@@ -432,40 +431,17 @@ public final class KubeadmConfig {
   }
 
   private static Map<String, Object> localEndpoint(NodeSpec node) {
-    return ordered("advertiseAddress", node.address().value(), "bindPort", 6443);
+    return OrderedMap.of("advertiseAddress", node.address().value(), "bindPort", 6443);
   }
 
   private static List<Object> arguments(Map<String, String> flags) {
     List<Object> arguments = new ArrayList<>();
-    flags.forEach((name, value) -> arguments.add(ordered("name", name, "value", value)));
+    flags.forEach((name, value) -> arguments.add(OrderedMap.of("name", name, "value", value)));
     return arguments;
   }
 
   private static Map<String, Object> document(String kind) {
-    Map<String, Object> document = new LinkedHashMap<>();
-    document.put("apiVersion", "kubeadm.k8s.io/v1beta4");
-    document.put("kind", kind);
-    return document;
-  }
-
-  private static Map<String, Object> ordered(
-      String first, Object firstValue, String second, Object secondValue) {
-    Map<String, Object> map = new LinkedHashMap<>();
-    map.put(first, firstValue);
-    map.put(second, secondValue);
-    return map;
-  }
-
-  private static Map<String, Object> ordered(
-      String first,
-      Object firstValue,
-      String second,
-      Object secondValue,
-      String third,
-      Object thirdValue) {
-    Map<String, Object> map = ordered(first, firstValue, second, secondValue);
-    map.put(third, thirdValue);
-    return map;
+    return OrderedMap.of("apiVersion", "kubeadm.k8s.io/v1beta4", "kind", kind);
   }
 
   private static String dump(Map<String, Object> document) {

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.kubeadm;
 
+import dev.mainstay.cluster.api.OrderedMap;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.DnsName;
@@ -70,11 +71,9 @@ public final class StaticPod {
           settings.volumes().forEach(volume -> mount(pod, volume));
           for (Map<String, Object> container : containers(pod)) {
             if (container.get("command") instanceof List<?> command) {
-              List<Object> amended = new ArrayList<>();
-              for (Object word : command) {
-                amended.add(
-                    String.valueOf(word).startsWith(ADVERTISE) ? ADVERTISE + address : word);
-              }
+              List<Object> amended = new ArrayList<>(command);
+              amended.replaceAll(
+                  word -> String.valueOf(word).startsWith(ADVERTISE) ? ADVERTISE + address : word);
               container.put("command", settings.applyTo(amended, flagsSetBefore(pod)));
             }
             probeOnLoopback(container);
@@ -124,19 +123,9 @@ public final class StaticPod {
         text,
         pod -> {
           annotations(pod).put(CLIENT_URLS, "https://" + name + ":2379");
-          Map<String, Object> hostPath = new LinkedHashMap<>();
-          hostPath.put("path", "/etc/hosts");
-          hostPath.put("type", "File");
-          Map<String, Object> volume = new LinkedHashMap<>();
-          volume.put("name", VOLUME);
-          volume.put("hostPath", hostPath);
-          Map<String, Object> mount = new LinkedHashMap<>();
-          mount.put("name", VOLUME);
-          mount.put("mountPath", "/etc/hosts");
-          mount.put("readOnly", true);
-          map(pod, "spec").ifPresent(spec -> put(spec, "volumes", "name", volume));
+          mount(
+              pod, new ApiServerSettings.Volume(VOLUME, "/etc/hosts", "/etc/hosts", true, "File"));
           for (Map<String, Object> container : containers(pod)) {
-            put(container, "volumeMounts", "mountPath", mount);
             // Plain kubeadm probes [::1] in an IPv6 cluster, and the flags remove that listener.
             if (map(container, "livenessProbe")
                 .flatMap(probe -> map(probe, "httpGet"))
@@ -265,15 +254,10 @@ public final class StaticPod {
 
   /** Mounts {@code volume} as kubeadm does it. */
   private static void mount(Map<String, Object> pod, ApiServerSettings.Volume volume) {
-    Map<String, Object> hostPath = new LinkedHashMap<>();
-    hostPath.put("path", volume.hostPath());
-    hostPath.put("type", volume.type());
-    Map<String, Object> its = new LinkedHashMap<>();
-    its.put("name", volume.name());
-    its.put("hostPath", hostPath);
-    Map<String, Object> mount = new LinkedHashMap<>();
-    mount.put("name", volume.name());
-    mount.put("mountPath", volume.mountPath());
+    Map<String, Object> hostPath = OrderedMap.of("path", volume.hostPath(), "type", volume.type());
+    Map<String, Object> its = OrderedMap.of("name", volume.name(), "hostPath", hostPath);
+    Map<String, Object> mount =
+        OrderedMap.of("name", volume.name(), "mountPath", volume.mountPath());
     if (volume.readOnly()) {
       mount.put("readOnly", true);
     }
@@ -341,17 +325,13 @@ public final class StaticPod {
 
   static List<Map<String, Object>> containers(Map<String, Object> pod) {
     List<Map<String, Object>> containers = new ArrayList<>();
-    map(pod, "spec")
-        .map(spec -> spec.get("containers"))
-        .ifPresent(list -> {
-          if (list instanceof List<?> items) {
-            for (Object item : items) {
-              if (item instanceof Map<?, ?> container) {
-                containers.add(stringKeyed(container));
-              }
-            }
-          }
-        });
+    if (map(pod, "spec").orElse(Map.of()).get("containers") instanceof List<?> items) {
+      for (Object item : items) {
+        if (item instanceof Map<?, ?> container) {
+          containers.add(stringKeyed(container));
+        }
+      }
+    }
     return containers;
   }
 

@@ -212,10 +212,7 @@ public final class ClusterLock implements Relock, AutoCloseable {
    * @throws Failure.Locked as {@link #lost} says
    */
   public void ensureHeld() throws InterruptedException {
-    Optional<Failure> gone = lost();
-    if (gone.isPresent()) {
-      throw gone.get();
-    }
+    Failure.throwIfPresent(lost());
   }
 
   /**

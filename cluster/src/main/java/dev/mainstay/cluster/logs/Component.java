@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.logs;
 
-import dev.mainstay.cluster.hosts.HostService;
+import dev.mainstay.cluster.facts.HostService;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.PodSettings;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.logs;
 
-import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.cluster.remote.PodCommands;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.FanOut;
@@ -11,7 +11,6 @@ import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,10 +42,10 @@ public record ReadLogs(Hosts hosts) {
                     .filter(component -> component.runsOn(node))
                     .map(Component::argument))
             .toList();
-    Map<String, List<String>> output;
+    HostReport output;
     try {
       output =
-          KeyedLines.parse(
+          HostReport.parse(
               new RemoteScripts(hosts)
                   .read(node, "reading logs", "logs/read", arguments, DEADLINE));
     } catch (Failure failure) {
@@ -55,16 +54,14 @@ public record ReadLogs(Hosts hosts) {
     PodCommands kubeletLog = new PodCommands();
     return new Reading(
         new Logs(
-            output.getOrDefault("line", List.of()).stream()
+            output.all("line").stream()
                 .flatMap(line -> parse(node.name(), line, kubeletLog).stream())
                 .toList(),
-            output.containsKey("truncated"),
-            output.getOrDefault("unreadable", List.of()).stream()
+            output.has("truncated"),
+            output.all("unreadable").stream()
                 .map(component -> unreadable(node, component))
                 .toList()),
-        output.getOrDefault("now", List.of()).stream()
-            .findFirst()
-            .map(now -> Instant.ofEpochSecond(Long.parseLong(now))));
+        output.first("now").map(now -> Instant.ofEpochSecond(Long.parseLong(now))));
   }
 
   private static Failure unreadable(NodeSpec node, String component) {

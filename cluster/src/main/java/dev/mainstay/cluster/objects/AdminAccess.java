@@ -7,9 +7,8 @@ import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.api.ApiResponses;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.api.KubeObject;
-import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ObjectGroup;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
@@ -49,7 +48,7 @@ public final class AdminAccess implements ObjectGroup {
    */
   public static boolean isLost(Hosts hosts, ClusterSpec spec, ClusterFacts facts)
       throws InterruptedException {
-    List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
+    List<NodeSpec> masters = facts.readyMasters(spec);
     if (facts.api().isPresent() || masters.isEmpty()) {
       return false;
     }
@@ -108,7 +107,7 @@ public final class AdminAccess implements ObjectGroup {
     @Override
     public boolean run(StepContext context, Progress progress) throws InterruptedException {
       AdminAccess group = new AdminAccess();
-      NodeSpec master = Observe.ready(context.spec(), context.facts().hosts()).getFirst();
+      NodeSpec master = context.facts().readyMasters(context.spec()).getFirst();
       KubeClient api =
           KubeClient.doing("restoring the administrators' access", context.remote(), master);
       new RestoreObjects(group, group.declared(), Optional.empty())

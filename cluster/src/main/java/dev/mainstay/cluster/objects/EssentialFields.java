@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.objects;
 
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.api.ObjectId;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ final class EssentialFields {
   private static boolean allows(JsonNode live, JsonNode rule, String resource, String verb) {
     List<String> names = texts(live.path("resourceNames"));
     List<String> wantedNames = texts(rule.path("resourceNames"));
-    return includes(live.path("apiGroups"), rule.at("/apiGroups/0").asString(""))
+    return includes(live.path("apiGroups"), Fields.text(rule, "/apiGroups/0"))
         && includes(live.path("resources"), resource)
         && includes(live.path("verbs"), verb)
         && (names.isEmpty() || (!wantedNames.isEmpty() && names.containsAll(wantedNames)));

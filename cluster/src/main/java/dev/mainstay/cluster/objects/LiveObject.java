@@ -4,6 +4,7 @@ import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.api.ApiResponses;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.api.Manifests;
 import dev.mainstay.cluster.api.ObjectId;
@@ -69,7 +70,7 @@ public final class LiveObject {
                   pod.path("volumes")
                       .valueStream()
                       .anyMatch(volume ->
-                          volume.at("/configMap/name").asString("").equals(object.id().name()));
+                          Fields.text(volume, "/configMap/name").equals(object.id().name()));
               case "ServiceAccount", "ClusterRole", "ClusterRoleBinding" -> usesAccount;
               default -> true;
             })

@@ -3,7 +3,7 @@ package dev.mainstay.cluster.objects;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.api.ApiResponses;
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ObjectGroup;

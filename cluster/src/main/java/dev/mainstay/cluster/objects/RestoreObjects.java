@@ -152,7 +152,7 @@ record RestoreObjects(ObjectGroup group, List<KubeObject> objects, Optional<Kube
     patch
         .withObject("/spec/template/metadata/annotations")
         .put("kubectl.kubernetes.io/restartedAt", now.toString());
-    return ApiRequest.patch(LiveObject.path(workload), "merge-patch+json", patch);
+    return ApiRequest.merge(LiveObject.path(workload), patch);
   }
 
   private Failure notRestored(String why, String advice) {

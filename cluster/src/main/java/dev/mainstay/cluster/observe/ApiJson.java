@@ -1,5 +1,8 @@
 package dev.mainstay.cluster.observe;
 
+import dev.mainstay.controller.api.Condition;
+import dev.mainstay.controller.api.Metadata;
+import dev.mainstay.controller.api.Node.Taint;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +20,6 @@ record ApiJson(
     Map<String, String> data,
     List<Endpoint> endpoints,
     Optional<List<ApiJson>> items) {
-  record Metadata(
-      String name,
-      Map<String, String> labels,
-      Map<String, String> annotations,
-      String deletionTimestamp) {}
 
   record Spec(
       List<Taint> taints,
@@ -43,13 +41,9 @@ record ApiJson(
       int numberReady,
       int readyReplicas) {}
 
-  record Taint(String key, String value, String effect) {}
-
   record Container(String name, Resources resources) {}
 
   record Resources(Map<String, String> requests, Map<String, String> limits) {}
-
-  record Condition(String type, String status, String message) {}
 
   record NodeAddress(String type, String address) {}
 
@@ -76,7 +70,6 @@ record ApiJson(
 
   /** Whether a Node or a Pod is Ready. */
   boolean isReady() {
-    return status.conditions().stream()
-        .anyMatch(one -> one.type().equals("Ready") && one.status().equals("True"));
+    return Condition.isReady(status.conditions());
   }
 }

@@ -9,8 +9,8 @@ import dev.mainstay.cluster.observe.ClusterApi.Member;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.observe.ClusterApi.Workload;
 import dev.mainstay.cluster.remote.Excerpt;
-import dev.mainstay.cluster.remote.GoJson;
 import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.model.DnsSpec;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.Quantity;
@@ -55,10 +55,10 @@ public final class ClusterAnswers {
 
   private ClusterAnswers(String output) {
     for (String line : output.split("\n", 0)) {
-      String[] words = line.split(" ", 4);
+      String[] words = line.split(" ", line.startsWith("object ") ? 4 : 2);
       if (words.length == 2) {
-        texts.put(words[0], KeyedLines.decodeOrEmpty(words[1]));
-      } else if (words[0].equals("object") && words.length > 2 && words[2].matches("\\d{3}")) {
+        texts.put(words[0], words[1]);
+      } else if (words.length > 2 && words[2].matches("\\d{3}")) {
         objects.add(
             ApiResponse.of(
                 ApiRequest.get(words[1]),
@@ -213,11 +213,7 @@ public final class ClusterAnswers {
   }
 
   private static NodeMarks marks(ApiJson node) {
-    List<String> taints =
-        node.spec().taints().stream()
-            .map(one ->
-                one.key() + (one.value().isEmpty() ? "" : "=" + one.value()) + ":" + one.effect())
-            .toList();
+    List<String> taints = node.spec().taints().stream().map(Object::toString).toList();
     return new NodeMarks(
         node.metadata().labels(),
         node.metadata().annotations(),
@@ -250,7 +246,7 @@ public final class ClusterAnswers {
     }
     int ready = (int) remaining(dnsPods).filter(ApiJson::isReady).count();
     return new Workload(
-        workload.kind(), workload.name(), workload.wanted(), Math.min(workload.ready(), ready));
+        workload.kind(), workload.name(), workload.wanted(), Math.min(workload.ready(), ready), "");
   }
 
   /** Without terminating pods, which stay Ready for a while. */

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.observe;
 
 import dev.mainstay.cluster.api.ApiResponses;
-import dev.mainstay.cluster.remote.GoJson;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.DnsSpec;
@@ -67,74 +67,6 @@ public record ClusterApi(
     nodes = Nodes.of(nodes);
   }
 
-  /** Without further reads. */
-  public ClusterApi(
-      List<KubeNode> nodes,
-      List<Workload> workloads,
-      List<Member> members,
-      Set<String> endpoints,
-      String description,
-      Stored stored,
-      Dns dns,
-      Set<String> strangers,
-      long revision,
-      Set<String> newer,
-      boolean full,
-      Map<String, NodeMarks> deleted,
-      boolean hasNetworkPolicies,
-      Map<String, Boolean> runtimeClasses,
-      Optional<ClusterSpec> recorded) {
-    this(
-        nodes,
-        workloads,
-        members,
-        endpoints,
-        description,
-        stored,
-        dns,
-        strangers,
-        revision,
-        newer,
-        full,
-        deleted,
-        hasNetworkPolicies,
-        runtimeClasses,
-        recorded,
-        ApiResponses.NONE);
-  }
-
-  /** Decodes the stored configuration in {@code description}, once for all who need it. */
-  public ClusterApi(
-      List<KubeNode> nodes,
-      List<Workload> workloads,
-      List<Member> members,
-      Set<String> endpoints,
-      String description,
-      Stored stored,
-      Dns dns,
-      Set<String> strangers,
-      long revision,
-      Set<String> newer,
-      boolean full,
-      Map<String, NodeMarks> deleted) {
-    this(
-        nodes,
-        workloads,
-        members,
-        endpoints,
-        description,
-        stored,
-        dns,
-        strangers,
-        revision,
-        newer,
-        full,
-        deleted,
-        false,
-        Map.of(),
-        recordedIn(description));
-  }
-
   /**
    * A Node object.
    *
@@ -163,86 +95,9 @@ public record ClusterApi(
       boolean awaitsNetwork,
       String providerId,
       String whyNotReady) {
-    /** A node that gives no reason if it is not Ready. */
-    public KubeNode(
-        String name,
-        boolean ready,
-        String kubelet,
-        String internalIp,
-        String machineId,
-        String flannelIp,
-        boolean drained,
-        NodeMarks marks,
-        List<String> podNetworks,
-        boolean awaitsNetwork,
-        String providerId) {
-      this(
-          name,
-          ready,
-          kubelet,
-          internalIp,
-          machineId,
-          flannelIp,
-          drained,
-          marks,
-          podNetworks,
-          awaitsNetwork,
-          providerId,
-          "");
-    }
 
     /** Every node that the masters have declared dead has this taint. */
     public static final String DEAD_TAINT = "failover.mainstay.dev/dead:NoSchedule";
-
-    /** A node without a provider ID, whose kubelet does not report a missing pod network. */
-    public KubeNode(
-        String name,
-        boolean ready,
-        String kubelet,
-        String internalIp,
-        String machineId,
-        String flannelIp,
-        boolean drained,
-        NodeMarks marks,
-        List<String> podNetworks) {
-      this(
-          name,
-          ready,
-          kubelet,
-          internalIp,
-          machineId,
-          flannelIp,
-          drained,
-          marks,
-          podNetworks,
-          false,
-          "");
-    }
-
-    /** A node without pods. */
-    public KubeNode(
-        String name,
-        boolean ready,
-        String kubelet,
-        String internalIp,
-        String machineId,
-        String flannelIp,
-        boolean drained,
-        NodeMarks marks) {
-      this(name, ready, kubelet, internalIp, machineId, flannelIp, drained, marks, List.of());
-    }
-
-    /** A node without pods, labels, annotations and taints. */
-    public KubeNode(
-        String name,
-        boolean ready,
-        String kubelet,
-        String internalIp,
-        String machineId,
-        String flannelIp,
-        boolean drained) {
-      this(name, ready, kubelet, internalIp, machineId, flannelIp, drained, NodeMarks.NONE);
-    }
 
     /**
      * What kubelet says that it is short of, so that it takes no new pods and ends some: {@code
@@ -287,11 +142,6 @@ public record ClusterApi(
     /** The label that holds the digest. */
     public static final String DIGEST = "mainstay.dev/manifest";
 
-    /** One without a digest. */
-    public Workload(String kind, String name, int wanted, int ready) {
-      this(kind, name, wanted, ready, "");
-    }
-
     /**
      * Whether it has all its pods, but for those on {@code silent} nodes that nothing is expected
      * of; of a Deployment one pod has to be there.
@@ -318,15 +168,6 @@ public record ClusterApi(
       Set<String> candidates,
       String trouble,
       Map<DnsSpec.Resource, Quantity> resources) {
-    /** One whose resources are unknown. */
-    public Dns(String corefile, List<String> nodes, Set<String> candidates, String trouble) {
-      this(corefile, nodes, candidates, trouble, Map.of());
-    }
-
-    /** One whose pods are well. */
-    public Dns(String corefile, List<String> nodes, Set<String> candidates) {
-      this(corefile, nodes, candidates, "");
-    }
 
     /**
      * The node that has all pods of several: whoever looks up a name would notice its death.
@@ -357,29 +198,6 @@ public record ClusterApi(
       boolean learner,
       boolean healthy,
       boolean leader) {}
-
-  /** Where every member is of one cluster. */
-  public ClusterApi(
-      List<KubeNode> nodes,
-      List<Workload> workloads,
-      List<Member> members,
-      Set<String> endpoints,
-      String description,
-      Dns dns) {
-    this(
-        nodes,
-        workloads,
-        members,
-        endpoints,
-        description,
-        Stored.NONE,
-        dns,
-        Set.of(),
-        0,
-        Set.of(),
-        false,
-        Map.of());
-  }
 
   /** The same that knows what {@code deleted} Nodes had. */
   public ClusterApi with(Map<String, NodeMarks> deleted) {

@@ -2,11 +2,11 @@ package dev.mainstay.cluster.observe;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.ClusterIds;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostsBlock;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostsBlock;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -15,7 +15,6 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,9 +123,7 @@ public record ClusterFacts(
           released.ifPresent(pending::initCause);
           throw pending;
         });
-    if (released.isPresent()) {
-      throw released.get();
-    }
+    Failure.throwIfPresent(released);
   }
 
   private static Failure failure(Problem problem) {
@@ -167,19 +164,9 @@ public record ClusterFacts(
                 mainstay("apply"))));
   }
 
-  /** These facts after {@code lost} no longer answered. */
-  public ClusterFacts without(Map<NodeName, Failure> lost) {
-    Map<NodeName, HostFacts> left = new HashMap<>(hosts);
-    left.keySet().removeAll(lost.keySet());
-    Map<NodeName, Failure> silent = new HashMap<>(unreachable);
-    silent.putAll(lost);
-    return new ClusterFacts(left, silent, api, removals);
-  }
-
   /** How far its host is, also where {@link #leaving} says that it has to begin anew. */
   public Stage stageSeen(NodeName name) {
-    return removals.stream()
-        .filter(one -> one.cause() == NodeRemoval.Cause.REBUILT && one.node().name().equals(name))
+    return removalsOf(name, NodeRemoval.Cause.REBUILT)
         .flatMap(one -> one.host().stream())
         .findFirst()
         .or(() -> host(name))
@@ -284,21 +271,28 @@ public record ClusterFacts(
 
   /** Whether the node is reset and joins again on the same machine. */
   public boolean isRebuilt(NodeName name) {
-    return removals.stream()
-        .anyMatch(
-            one -> one.cause() == NodeRemoval.Cause.REBUILT && one.node().name().equals(name));
+    return removalsOf(name, NodeRemoval.Cause.REBUILT).findAny().isPresent();
   }
 
   /** Whether the node leaves, and joins again with the other role. */
   public boolean changesRole(NodeSpec node) {
-    return removals.stream()
-        .anyMatch(one ->
-            one.cause() == NodeRemoval.Cause.ROLE_CHANGED && one.node().name().equals(node.name()));
+    return removalsOf(node.name(), NodeRemoval.Cause.ROLE_CHANGED).findAny().isPresent();
+  }
+
+  private Stream<NodeRemoval> removalsOf(NodeName name, NodeRemoval.Cause cause) {
+    return removals.stream().filter(one -> one.cause() == cause && one.node().name().equals(name));
   }
 
   /** The stored configuration; empty if there is none or no API server responded. */
   public Optional<ClusterSpec> recorded() {
     return api.flatMap(ClusterApi::recorded);
+  }
+
+  /** {@code node} in the stored configuration; empty unless it has the other role there. */
+  public Optional<NodeSpec> recordedInOtherRole(NodeSpec node) {
+    return recorded()
+        .flatMap(file -> file.node(node.name()))
+        .filter(before -> before.role() != node.role());
   }
 
   /** The Node of {@code node}; empty where there is none, or no API answered. */
@@ -314,6 +308,11 @@ public record ClusterFacts(
   /** Whether {@code node}'s host is one of the cluster's nodes, as far as it was observed. */
   public boolean isNode(NodeSpec node) {
     return host(node.name()).map(HostFacts::isNode).orElse(false);
+  }
+
+  /** The masters whose API server is ready and has a quorum, in the order of the cluster file. */
+  public List<NodeSpec> readyMasters(ClusterSpec spec) {
+    return Observe.ready(spec, hosts);
   }
 
   /** Whether the apiserver of {@code master} was seen ready. */

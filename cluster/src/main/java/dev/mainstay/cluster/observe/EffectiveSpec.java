@@ -1,11 +1,11 @@
 package dev.mainstay.cluster.observe;
 
-import dev.mainstay.cluster.hosts.ClusterIds;
-import dev.mainstay.cluster.hosts.EncryptionState;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.KubeletDefaults;
-import dev.mainstay.cluster.hosts.KubeletSettings;
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.facts.EncryptionState;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.KubeletDefaults;
+import dev.mainstay.cluster.facts.KubeletSettings;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
@@ -18,6 +18,7 @@ import dev.mainstay.model.components.ProfileSettings;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.model.file.FirewallKeys;
 import dev.mainstay.model.file.PodEncryptionKey;
+import dev.mainstay.model.provider.NodeGroups;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,6 +63,15 @@ public final class EffectiveSpec {
    */
   public static ClusterSpec ofNewCluster(ClusterSpec file) {
     return PodEncryptionKey.asNewCluster(withClusterDefaults(file, ClusterIds.generate()));
+  }
+
+  /** {@code file} with the administrators of the stored configuration. */
+  public static ClusterSpec withStoredAdministrators(ClusterSpec file, ClusterFacts facts) {
+    return facts
+        .recorded()
+        .map(stored ->
+            NodeGroups.withAdministrators(file, stored.get(NodeGroups.KEY).keys().administrators()))
+        .orElse(file);
   }
 
   /**

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.observe;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.mainstay.cluster.remote.GoJson;
+import dev.mainstay.controller.api.GoJson;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,15 @@
 package dev.mainstay.cluster.observe;
 
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.KnownBlocks;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.KnownBlocks;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.ScriptError;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -88,18 +89,34 @@ public final class Observe {
     return clock;
   }
 
+  /** The snapshot for a plan, which waits for running steps. */
   public ClusterFacts all(ClusterSpec spec) throws InterruptedException {
-
-    Map<NodeName, Failure> unreachable = new TreeMap<>();
-    Map<NodeName, HostFacts> facts =
-        Logins.onEach(spec.nodes(), unreachable, node -> host(spec, node));
-    Optional<ClusterApi> api = askAny(spec, facts);
-    List<String> deleted = deletedNodes(spec, facts, api);
-    if (api.isPresent() && !deleted.isEmpty()) {
-      // Without this, registering the Nodes again would lose their labels and taints.
-      api = whatTheyHad(deleted, ready(spec, facts)).map(api.get()::with);
+    ClusterFacts facts =
+        snapshot(spec, node -> host(spec, node), master -> ask(spec, master), apiTimeout);
+    List<String> deleted = deletedNodes(spec, facts.hosts(), facts.api());
+    if (deleted.isEmpty()) {
+      return facts;
     }
-    return new ClusterFacts(facts, unreachable, api);
+    // Without this, registering the Nodes again would lose their labels and taints.
+    return new ClusterFacts(
+        facts.hosts(),
+        facts.unreachable(),
+        whatTheyHad(deleted, ready(spec, facts.hosts())).map(facts.api().orElseThrow()::with));
+  }
+
+  /**
+   * Inspects all hosts, then queries the ready masters in turn for {@code timeout}. The caller
+   * decides how long {@code inspect} and {@code question} wait.
+   */
+  public static ClusterFacts snapshot(
+      ClusterSpec spec,
+      FanOut.Task<NodeSpec, HostFacts> inspect,
+      Question question,
+      Duration timeout)
+      throws InterruptedException {
+    Map<NodeName, Failure> unreachable = new TreeMap<>();
+    Map<NodeName, HostFacts> facts = Logins.onEach(spec.nodes(), unreachable, inspect);
+    return new ClusterFacts(facts, unreachable, askAny(ready(spec, facts), timeout, question));
   }
 
   /**
@@ -240,6 +257,18 @@ public final class Observe {
    */
   public HostFacts host(ClusterSpec spec, NodeSpec node, Duration step)
       throws InterruptedException {
+    return host(spec, node, step, List.of());
+  }
+
+  /**
+   * The same without waiting. It also probes the tunnels to some nodes, which may take a second.
+   */
+  public HostFacts probedHost(ClusterSpec spec, NodeSpec node) throws InterruptedException {
+    return host(spec, node, Duration.ZERO, List.of("probe"));
+  }
+
+  private HostFacts host(ClusterSpec spec, NodeSpec node, Duration step, List<String> options)
+      throws InterruptedException {
     Host host = hosts.login(node);
     List<String> arguments = new ArrayList<>();
     arguments.add(String.valueOf(step.toSeconds()));
@@ -249,6 +278,7 @@ public final class Observe {
     arguments.add("blocks=" + blocks.digests());
     arguments.addAll(HostPaths.ALL);
     arguments.addAll(paths);
+    arguments.addAll(options);
     NodeSettings settings = spec.settingsOf(node);
     settings
         .containerd()

@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.observe;
 
-import dev.mainstay.cluster.hosts.ClusterIds;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.TunnelState;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.file.PodEncryptionKey;
 import java.util.List;

@@ -1,13 +1,19 @@
 package dev.mainstay.cluster.pipeline;
 
-import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * One capability of a cluster. A feature has no state, and overrides only the stages that it needs.
@@ -16,6 +22,14 @@ import java.util.List;
  * reads no file, variable or clock of the control machine.
  */
 public interface Feature {
+  /**
+   * The feature of the core that it precedes in the list. By default, it follows all of them. Only
+   * a feature outside the core needs this.
+   */
+  default Optional<Class<? extends Feature>> precedes() {
+    return Optional.empty();
+  }
+
   /**
    * The paths of its files on hosts. The one inspection of each host reports their digests and
    * modes.
@@ -39,6 +53,26 @@ public interface Feature {
    */
   default List<ObjectGroup> objects(ClusterSpec spec) {
     return List.of();
+  }
+
+  /** A plan that must run before an ordinary one can be made. {@code bundle} is slow. */
+  default Optional<FirstPlan> firstPlan(
+      Hosts hosts,
+      ClusterSpec file,
+      ClusterFacts facts,
+      Clock clock,
+      FanOut.Task<KubernetesVersion, Bundle> bundle)
+      throws InterruptedException {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns {@code file} with what only the hosts know. {@code record} takes facts for its tasks.
+   */
+  default ClusterSpec complete(
+      Hosts hosts, ClusterSpec file, ClusterFacts facts, Scope scope, Consumer<Object> record)
+      throws InterruptedException {
+    return file;
   }
 
   /** Checks the hosts before any artifact is downloaded. An error stops a plan. */
@@ -96,6 +130,9 @@ public interface Feature {
   default List<Problem> assess(ClusterState cluster) {
     return List.of();
   }
+
+  /** The result of {@link #firstPlan}. {@code part} is a noun phrase for what it contains. */
+  record FirstPlan(String part, Bundle bundle, Plan<Action> plan, List<Problem> warnings) {}
 
   /** The command that runs a preflight check. */
   enum Purpose {

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.pipeline;
 
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.NodeSpec;
 import java.util.List;

@@ -19,11 +19,6 @@ public final class Observation {
   private PlanInput input;
 
   public Observation(
-      Hosts hosts, PlanInput input, KubernetesVersion finalVersion, Optional<AddonSupply> addons) {
-    this(hosts, input, finalVersion, addons, addons);
-  }
-
-  public Observation(
       Hosts hosts,
       PlanInput input,
       KubernetesVersion finalVersion,
@@ -71,7 +66,7 @@ public final class Observation {
     input =
         new PlanInput(
             input.cluster(),
-            input.bundle(),
+            Optional.of(input.bundle()),
             input.clusterId(),
             (node, host) ->
                 Stream.concat(files.of(node, host).stream(), more.of(node, host).stream()).toList(),

@@ -25,15 +25,6 @@ public record PlanInput(
     observed = Map.copyOf(observed);
   }
 
-  public PlanInput(
-      ClusterState cluster,
-      Bundle bundle,
-      String clusterId,
-      NodeFiles files,
-      Map<Class<?>, Object> observed) {
-    this(cluster, Optional.of(bundle), clusterId, files, observed);
-  }
-
   /** Only the shared facts. Asking it for anything else throws {@link Failure.Failed}. */
   public static PlanInput ofStatus(ClusterState cluster, NodeFiles files) {
     return new PlanInput(
@@ -54,6 +45,10 @@ public record PlanInput(
 
   public ClusterFacts facts() {
     return cluster.facts();
+  }
+
+  public Scope scope() {
+    return find(Scope.class).orElse(Scope.EVERYTHING);
   }
 
   /** Empty if no feature has recorded such a fact. */
@@ -77,6 +72,6 @@ public record PlanInput(
   }
 
   public PlanInput withBundle(Bundle other) {
-    return new PlanInput(cluster, other, clusterId, files, observed);
+    return new PlanInput(cluster, Optional.of(other), clusterId, files, observed);
   }
 }

@@ -23,6 +23,11 @@ public interface Action {
     return false;
   }
 
+  /** The name of the add-on that it removes, if it does that. */
+  default Optional<String> removesAddon() {
+    return Optional.empty();
+  }
+
   /** The node whose pods it moves elsewhere, if it does that. */
   default Optional<NodeSpec> drains() {
     return Optional.empty();

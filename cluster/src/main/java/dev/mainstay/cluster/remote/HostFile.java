@@ -1,13 +1,11 @@
 package dev.mainstay.cluster.remote;
 
+import dev.mainstay.bundle.Digests;
 import dev.mainstay.ssh.Secret;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -81,11 +79,7 @@ public record HostFile(String path, String mode, String content, Charset charset
   }
 
   public static String sha256(byte[] bytes) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException never) {
-      throw new IllegalStateException(never);
-    }
+    return Digests.of(bytes);
   }
 
   /** The {@link #line}s of {@code files}, as the input of a script. */

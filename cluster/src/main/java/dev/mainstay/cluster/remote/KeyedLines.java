@@ -11,15 +11,16 @@ import java.util.Map;
 public final class KeyedLines {
   private KeyedLines() {}
 
-  /** The values of each key, in the order of the output. A line without a space is ignored. */
+  /** The values of each key, in the order of the output. A value may be empty. */
   public static Map<String, List<String>> parse(String text) {
     Map<String, List<String>> values = new HashMap<>();
     for (String line : text.split("\n", -1)) {
       int space = line.indexOf(' ');
-      if (space > 0) {
+      int end = space < 0 ? line.length() : space;
+      if (end > 0) {
         values
-            .computeIfAbsent(line.substring(0, space), _ -> new ArrayList<>())
-            .add(line.substring(space + 1).strip());
+            .computeIfAbsent(line.substring(0, end), _ -> new ArrayList<>())
+            .add(line.substring(end).strip());
       }
     }
     return values;

@@ -17,19 +17,10 @@ import java.util.concurrent.CancellationException;
  * Runs read-only scripts. A query that fails has no result, so a caller cannot mistake it for an
  * empty one.
  */
-public final class Queries {
-  private final RemoteScripts remote;
+public record Queries(RemoteScripts remote) {
 
   public Queries(Hosts hosts) {
     this(new RemoteScripts(hosts));
-  }
-
-  public Queries(RemoteScripts remote) {
-    this.remote = remote;
-  }
-
-  public RemoteScripts remote() {
-    return remote;
   }
 
   /** The standard output of {@code script}; empty if the query failed. */

@@ -134,10 +134,7 @@ public final class RemoteScripts {
   public Output tryRun(
       NodeSpec node, String script, List<String> arguments, Stdin stdin, Duration deadline)
       throws InterruptedException {
-    Optional<Failure> forbidden = stop.forbids();
-    if (forbidden.isPresent()) {
-      throw forbidden.get();
-    }
+    Failure.throwIfPresent(stop.forbids());
     return hosts
         .login(node)
         .run(new RemoteCommand(Scripts.script(script), arguments, stdin, deadline));

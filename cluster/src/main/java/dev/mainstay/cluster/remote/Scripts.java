@@ -3,6 +3,7 @@ package dev.mainstay.cluster.remote;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Loads the scripts that Mainstay runs on hosts. Each script is a {@code .sh} resource that is
@@ -23,7 +25,8 @@ import java.util.stream.Collectors;
  * and {@code api/reads} for {@code api/prelude-reads.sh}.
  */
 public final class Scripts {
-  private static final String ROOT = "/dev/mainstay/cluster/";
+  private static final List<String> ROOTS =
+      List.of("/dev/mainstay/features/", "/dev/mainstay/cluster/");
   private static final Pattern NEEDS = Pattern.compile("^# Needs: (.+)\n", Pattern.MULTILINE);
   private static final Map<String, String> RESOURCES = new ConcurrentHashMap<>();
   private static final Map<String, String> LOADED = new ConcurrentHashMap<>();
@@ -105,10 +108,12 @@ public final class Scripts {
   }
 
   private static String read(String file) {
-    try (InputStream in = Scripts.class.getResourceAsStream(ROOT + file)) {
-      if (in == null) {
-        throw new IllegalArgumentException("no such resource: " + file);
-      }
+    URL url =
+        ROOTS.stream()
+            .flatMap(root -> Stream.ofNullable(Scripts.class.getResource(root + file)))
+            .findFirst()
+            .orElseThrow(() -> new IllegalArgumentException("no such resource: " + file));
+    try (InputStream in = url.openStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);

@@ -2,8 +2,8 @@ package dev.mainstay.cluster.rotation;
 
 import dev.mainstay.cluster.certificates.Certificate;
 import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.model.Worded;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,17 +18,13 @@ record NodeRotation(Map<String, List<String>> values) {
   static final String BOTH = "both";
 
   /** The parts of a node that change independently. */
-  enum Aspect {
+  enum Aspect implements Worded {
     /** The CAs that the node trusts. */
     TRUST,
     /** The CAs that signed a master's control plane certificates. */
     SIGNER,
     /** The CA that signed the kubelet's certificates. */
-    KUBELET;
-
-    String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    KUBELET
   }
 
   NodeRotation {

@@ -99,12 +99,12 @@ final class PlanRotation {
     if (reissues) {
       trust("ca/trust", "trust the old and the new CAs", pending(nodes, Aspect.TRUST, BOTH), BOTH);
     }
-    inTurns(
+    onNodes(
         "ca/masters",
         "reissue the control plane certificates",
         signers,
         master -> reissue(master, serviceAccountKey));
-    inTurns("ca/kubelets", "reissue the kubelet certificates", kubelets, this::reissueKubelet);
+    onNodes("ca/kubelets", "reissue the kubelet certificates", kubelets, this::reissueKubelet);
     if (request.goal() != Goal.KEEP_OLD_CA && !nodes.isEmpty()) {
       List<NodeSpec> dropping = reissues ? nodes : pending(nodes, Aspect.TRUST, goal);
       boolean trustsBoth = reissues || pending(nodes, Aspect.TRUST, BOTH).isEmpty();
@@ -151,7 +151,7 @@ final class PlanRotation {
       String what =
           "generate new Kubernetes, etcd and front-proxy CAs"
               + (serviceAccountKey ? " and a new service account key" : "");
-      inParallel(
+      onNodes(
           "ca/generate",
           "generate the new CAs",
           List.of(source),
@@ -159,7 +159,7 @@ final class PlanRotation {
               new Work(
                   what, Disruption.NONE, new RotationAction.Generate(master, serviceAccountKey)));
     }
-    inParallel(
+    onNodes(
         "ca/prepare",
         "copy the new CAs to the nodes",
         nodes.stream().filter(node -> !node.equals(source) && !state(node).isPrepared()).toList(),
@@ -171,7 +171,7 @@ final class PlanRotation {
   }
 
   private void trust(String path, String title, List<NodeSpec> nodes, String state) {
-    inTurns(
+    onNodes(
         path,
         title,
         nodes,
@@ -232,12 +232,12 @@ final class PlanRotation {
                 "delete the CAs that are no longer trusted",
                 Disruption.NONE,
                 new RotationAction.Finish(node));
-    inParallel(
+    onNodes(
         "ca/finish-workers",
         "clean up the workers",
         nodes.stream().filter(node -> !node.isMaster()).toList(),
         work);
-    inParallel(
+    onNodes(
         "ca/finish-masters",
         "clean up the masters",
         nodes.stream().filter(NodeSpec::isMaster).toList(),
@@ -254,19 +254,11 @@ final class PlanRotation {
     add(path, what, List.of(new Work(what, Disruption.NONE, action).step(path, "", Set.of())));
   }
 
-  private void inParallel(
-      String path, String title, List<NodeSpec> nodes, Function<NodeSpec, Work> work) {
-    add(
-        path,
-        title,
-        nodes.stream()
-            .map(node ->
-                work.apply(node).step(PlanDraft.id(path, node), node.name().value(), Set.of()))
-            .toList());
-  }
-
-  /** Masters change one at a time. Workers change as {@code upgrade.maxUnavailable} allows. */
-  private void inTurns(
+  /**
+   * Masters change one at a time. Workers change as {@code upgrade.maxUnavailable} allows. Work
+   * that disrupts nothing runs on all nodes at once.
+   */
+  private void onNodes(
       String path, String title, List<NodeSpec> nodes, Function<NodeSpec, Work> work) {
     Map<Role, List<String>> earlier = new EnumMap<>(Role.class);
     List<Step<Action>> steps = new ArrayList<>();

@@ -8,13 +8,9 @@ import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.VerifyCluster;
-import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.RunListener;
-import dev.mainstay.engine.Step;
-import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -55,11 +51,10 @@ public record RotateCas(Hosts hosts, Clock clock) {
    * @throws Failure.Refused if a node is unreachable, or the rotation is impossible or unsafe
    */
   public Rotation plan(ClusterSpec spec, RotationRequest request) throws InterruptedException {
-    List<NodeRotation> states = FanOut.map(spec.nodes(), node -> look(node, request));
     Map<NodeName, NodeRotation> seen = new LinkedHashMap<>();
-    for (int index = 0; index < states.size(); index++) {
-      seen.put(spec.nodes().get(index).name(), states.get(index));
-    }
+    FanOut.byItem(spec.nodes(), FanOut.WINDOW, node -> look(node, request))
+        .forEach((node, state) -> seen.put(node.name(), state));
+    List<NodeRotation> states = List.copyOf(seen.values());
     new Observe(hosts, clock).requireManaged(spec, spec.masters());
     RotationGuard.check(spec, seen, request, clock.instant());
     Plan<Action> plan = PlanRotation.of(spec, seen, request);
@@ -103,23 +98,18 @@ public record RotateCas(Hosts hosts, Clock clock) {
     }
   }
 
-  /** Runs the plan, and returns the result of each step. */
-  public Map<Step<Action>, StepResult> run(
-      Rotation rotation, List<RunListener<Action>> listeners, StopSignal stop)
-      throws InterruptedException {
+  public StepRunner<Action> runner(Rotation rotation, StopSignal stop) {
     ClusterSpec spec = rotation.spec();
     RemoteScripts remote = new RemoteScripts(hosts, stop);
     RotationSteps steps = new RotationSteps(spec, remote);
 
-    StepRunner<Action> runner =
-        (step, progress) -> {
-          if (step.action() instanceof RotationAction action) {
-            return steps.run(action, progress);
-          }
-          return step.action() instanceof CertificateAction action
-              ? action.run(spec, remote, progress)
-              : VerifyCluster.awaitNow(spec, remote, new Observe(hosts, clock), progress);
-        };
-    return new Apply<>(runner, listeners, stop).run(rotation.plan());
+    return (step, progress) -> {
+      if (step.action() instanceof RotationAction action) {
+        return steps.run(action, progress);
+      }
+      return step.action() instanceof CertificateAction action
+          ? action.run(spec, remote, progress)
+          : VerifyCluster.awaitNow(spec, remote, new Observe(hosts, clock), progress);
+    };
   }
 }

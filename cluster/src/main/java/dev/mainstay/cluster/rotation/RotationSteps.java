@@ -20,23 +20,13 @@ import java.util.List;
 /**
  * Runs the steps of a CA rotation. Keys pass through the memory of this process and are not stored.
  */
-final class RotationSteps {
+record RotationSteps(ClusterSpec spec, RemoteScripts remote) {
   private static final Duration DEADLINE = Duration.ofMinutes(15);
   private static final Duration HEALTH_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   /** Kubernetes clients read their token file once a minute, and nothing reports when they have. */
   private static final Duration TOKEN_RELOAD = Duration.ofSeconds(90);
-
-  private final ClusterSpec spec;
-  private final RemoteScripts remote;
-  private final NodeSpec anyMaster;
-
-  RotationSteps(ClusterSpec spec, RemoteScripts remote) {
-    this.spec = spec;
-    this.remote = remote;
-    this.anyMaster = spec.masters().getFirst();
-  }
 
   boolean run(RotationAction action, Progress progress) throws InterruptedException {
     switch (action) {
@@ -73,12 +63,12 @@ final class RotationSteps {
       case RotationAction.ReissueKubelet reissue -> reissue(reissue);
       case RotationAction.RefreshTokens() -> {
         TokenSecrets.reissue(
-            KubeClient.doing("reissuing service account tokens", remote, anyMaster));
+            KubeClient.doing("reissuing service account tokens", remote, anyMaster()));
         progress.at("waiting for pods to load their tokens");
         Wait.Timer.SYSTEM.sleep(TOKEN_RELOAD);
       }
-      case RotationAction.Publish() -> run(anyMaster, "updating the ConfigMaps", "publish");
-      case RotationAction.UploadBackup() -> run(anyMaster, "uploading a backup", "backup");
+      case RotationAction.Publish() -> run(anyMaster(), "updating the ConfigMaps", "publish");
+      case RotationAction.UploadBackup() -> run(anyMaster(), "uploading a backup", "backup");
       case RotationAction.Finish(NodeSpec node) ->
           run(node, "deleting the CAs that are no longer trusted", "finish");
     }
@@ -88,6 +78,10 @@ final class RotationSteps {
   private String run(NodeSpec node, String doing, String script, String... arguments)
       throws InterruptedException {
     return remote.run(node, doing, "rotation/" + script, List.of(arguments), DEADLINE);
+  }
+
+  private NodeSpec anyMaster() {
+    return spec.masters().getFirst();
   }
 
   private Secret kubeadmConfig(NodeSpec master) {
@@ -102,10 +96,10 @@ final class RotationSteps {
     String pairs =
         "client "
             + remote.feed(
-                anyMaster,
+                anyMaster(),
                 doing,
                 "certificates/sign-kubelet",
-                kubeadmConfig(anyMaster),
+                kubeadmConfig(anyMaster()),
                 client,
                 DEADLINE)
             + "\n";
@@ -113,7 +107,7 @@ final class RotationSteps {
       pairs +=
           "server "
               + remote.feed(
-                  anyMaster,
+                  anyMaster(),
                   doing,
                   "rotation/sign-server",
                   Secret.of(action.server().get()),

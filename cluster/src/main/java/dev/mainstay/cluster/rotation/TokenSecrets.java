@@ -2,6 +2,7 @@ package dev.mainstay.cluster.rotation;
 
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import java.util.List;
 import java.util.stream.Gatherers;
@@ -38,10 +39,6 @@ final class TokenSecrets {
   private static ApiRequest removal(JsonNode secret) {
     ObjectNode patch = JsonMapper.shared().createObjectNode();
     patch.putObject("data").putNull("token");
-    return ApiRequest.merge(
-        SECRET.path(
-            secret.at("/metadata/namespace").asString(""),
-            secret.at("/metadata/name").asString("")),
-        patch);
+    return ApiRequest.merge(SECRET.path(Fields.namespace(secret), Fields.name(secret)), patch);
   }
 }

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.spares;
 
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.hosts.preflight.CheckPorts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;

@@ -2,8 +2,8 @@ package dev.mainstay.cluster.spares;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.hosts.preflight.Preflight;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
@@ -12,10 +12,10 @@ import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.Worded;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -35,19 +35,14 @@ public record Spare(
     SpareRecord recorded,
     List<Problem> problems) {
   /** Only a ready spare may replace a node. */
-  public enum State {
+  public enum State implements Worded {
     READY,
     UNPREPARED,
     /** It has failed a preflight check. */
     UNFIT,
     /** It is a node, has the data of one, or is a spare of another cluster. */
     IN_USE,
-    UNREACHABLE;
-
-    /** As in the JSON: {@code in-use}. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
+    UNREACHABLE
   }
 
   public static Spare unreachable(NodeSpec node, Failure why) {

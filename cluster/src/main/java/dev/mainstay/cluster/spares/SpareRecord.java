@@ -1,13 +1,11 @@
 package dev.mainstay.cluster.spares;
 
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.HostReport;
+import dev.mainstay.cluster.facts.NodeIdentity;
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.model.KubernetesVersion;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -25,13 +23,11 @@ public record SpareRecord(
 
   /** Reads the output of {@code record.sh}. */
   static SpareRecord parse(String output) {
-    Map<String, List<String>> lines = KeyedLines.parse(output);
+    HostReport lines = HostReport.parse(output);
     return new SpareRecord(
-        lines.getOrDefault("identity", List.of()).stream().findFirst().flatMap(NodeIdentity::parse),
-        lines.getOrDefault("version", List.of()).stream()
-            .findFirst()
-            .flatMap(KubernetesVersion::parse),
-        Set.copyOf(lines.getOrDefault("artifact", List.of())));
+        lines.first("identity").flatMap(NodeIdentity::parse),
+        lines.first("version").flatMap(KubernetesVersion::parse),
+        Set.copyOf(lines.all("artifact")));
   }
 
   HostFile identityFile() {

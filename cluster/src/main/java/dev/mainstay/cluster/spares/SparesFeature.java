@@ -2,9 +2,9 @@ package dev.mainstay.cluster.spares;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.NodeIdentity;
 import dev.mainstay.cluster.hosts.containerd.ContainerdFiles;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.spares;
 
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.StatusProbe;
 import dev.mainstay.cluster.remote.SingleFlight;

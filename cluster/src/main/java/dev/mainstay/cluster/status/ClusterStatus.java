@@ -1,15 +1,15 @@
 package dev.mainstay.cluster.status;
 
 import dev.mainstay.cluster.causes.Causes;
-import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.pipeline.StatusProbe;
 import dev.mainstay.cluster.upkeep.RenewalRun;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.Worded;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -31,23 +31,6 @@ public record ClusterStatus(
     addresses = List.copyOf(addresses);
     nodes = List.copyOf(nodes);
     problems = List.copyOf(problems);
-  }
-
-  /** A cluster without external API addresses. */
-  public ClusterStatus(
-      ClusterSpec spec, State state, Etcd etcd, List<NodeStatus> nodes, List<Problem> problems) {
-    this(spec, state, etcd, nodes, problems, List.of());
-  }
-
-  /** A cluster without spares. */
-  public ClusterStatus(
-      ClusterSpec spec,
-      State state,
-      Etcd etcd,
-      List<NodeStatus> nodes,
-      List<Problem> problems,
-      List<ApiAddress> addresses) {
-    this(spec, state, etcd, nodes, problems, addresses, List.of(), Causes.NONE);
   }
 
   ClusterStatus with(List<StatusProbe.Findings> findings) {
@@ -120,17 +103,12 @@ public record ClusterStatus(
   }
 
   /** The overall health. */
-  public enum State {
+  public enum State implements Worded {
     HEALTHY,
     DEGRADED,
     DOWN,
     /** The API could not be queried, and nothing shows that it is down. */
-    UNKNOWN;
-
-    /** The constant in lower case, as in the JSON. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    UNKNOWN
   }
 
   /**
@@ -174,31 +152,6 @@ public record ClusterStatus(
       String hostsBlock,
       Optional<Instant> earliestExpiry,
       Optional<RenewalRun> renewal) {
-    /** A node on which automatic renewal has not run. */
-    public NodeStatus(
-        String name,
-        String role,
-        String address,
-        boolean reachable,
-        boolean ready,
-        String kubelet,
-        boolean proxyActive,
-        List<BackendStatus> backends,
-        String hostsBlock,
-        Optional<Instant> earliestExpiry) {
-      this(
-          name,
-          role,
-          address,
-          reachable,
-          ready,
-          kubelet,
-          proxyActive,
-          backends,
-          hostsBlock,
-          earliestExpiry,
-          Optional.empty());
-    }
 
     public NodeStatus {
       backends = List.copyOf(backends);

@@ -19,7 +19,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,16 +71,12 @@ public final class MeasureEndpoints implements AutoCloseable {
       return Map.of();
     }
     Map<NodeName, Duration> took = new HashMap<>();
-    List<Optional<Duration>> measured =
-        FanOut.map(
+    FanOut.byItem(
             spec.nodes(),
             // all at once: those that are dead must not keep the others from their answer
             spec.nodes().size(),
-            node -> ask(node, context));
-    for (int i = 0; i < measured.size(); i++) {
-      NodeName name = spec.nodes().get(i).name();
-      measured.get(i).ifPresent(one -> took.put(name, one));
-    }
+            node -> ask(node, context))
+        .forEach((node, time) -> time.ifPresent(one -> took.put(node.name(), one)));
     return took;
   }
 

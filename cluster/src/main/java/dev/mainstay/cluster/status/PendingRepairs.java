@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.status;
 
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
-import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.NodeFiles;
@@ -17,14 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Reports the steps that a plan would have, for the tasks without a check of their own. Pure. */
-final class PendingRepairs {
+public final class PendingRepairs {
   private PendingRepairs() {}
 
   /**
    * Empty while a node is unreachable or has not joined, because most steps would then only follow
    * from that.
    */
-  static List<Problem> of(List<PlanTask> tasks, ClusterState cluster, NodeFiles files) {
+  public static List<Problem> of(List<PlanTask> tasks, ClusterState cluster, NodeFiles files) {
     ClusterSpec spec = cluster.spec();
     ClusterFacts facts = cluster.facts();
     if (facts.api().isEmpty()

@@ -1,18 +1,17 @@
 package dev.mainstay.cluster.status;
 
 import dev.mainstay.cluster.Features;
-import dev.mainstay.cluster.autopilot.logbook.LogbookError;
-import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
-import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
 import dev.mainstay.cluster.causes.ApiOutage;
 import dev.mainstay.cluster.causes.FindOutages;
 import dev.mainstay.cluster.causes.Outage;
 import dev.mainstay.cluster.certificates.HostCertificates;
-import dev.mainstay.cluster.certificates.ObserveCertificates;
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
 import dev.mainstay.cluster.checks.hosts.HostHealth;
 import dev.mainstay.cluster.checks.hosts.MeasureTunnels;
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.logbook.LogbookError;
+import dev.mainstay.cluster.logbook.LogbookStore;
+import dev.mainstay.cluster.logbook.OutdatedFile;
 import dev.mainstay.cluster.objects.AdminAccess;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -20,8 +19,6 @@ import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.StatusProbe;
-import dev.mainstay.cluster.remote.Background;
-import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.remote.SingleFlight;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
@@ -30,14 +27,11 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.Output;
-import dev.mainstay.ssh.RemoteCommand;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,37 +54,33 @@ public final class ShowStatus {
    */
   private static final Duration SLOW_HOST = Duration.ofSeconds(10);
 
-  /** How many hosts are inspected at the same time. */
-  private static final int WINDOW = 128;
+  /** The hosts of a cluster up to this size are inspected at the same time. */
+  private static final int SMALL = 64;
 
   private final Hosts hosts;
   private final Clock clock;
+  private final List<Problem> warnings;
   private final Observe observe;
   private final FindOutages outages;
-  private final SingleFlight<NodeSpec, Seen> looks = new SingleFlight<>();
+  private final SingleFlight<NodeSpec, HostFacts> looks = new SingleFlight<>();
   private final SingleFlight<NodeSpec, Optional<ClusterApi>> questions = new SingleFlight<>();
   private final List<StatusProbe> features;
   private final Map<NodeName, Duration> responseTimes = new ConcurrentHashMap<>();
 
   /** Shows nothing yet. What {@code hosts} are not logged in to counts into the patience. */
   public ShowStatus(Hosts hosts, Clock clock) {
+    this(hosts, clock, List.of());
+  }
+
+  /** The same with {@code warnings} that were found earlier, and that every status includes. */
+  public ShowStatus(Hosts hosts, Clock clock, List<Problem> warnings) {
+    this.warnings = warnings;
     this.hosts = hosts;
     this.clock = clock;
     this.features =
         Features.ALL.stream().map(feature -> feature.statusProbe(hosts, clock)).toList();
     this.outages = new FindOutages(hosts, clock);
     this.observe = Features.snapshot(new Observe(hosts, clock));
-  }
-
-  /** The result for one host, which is partial if the inspection failed midway. */
-  private record Seen(
-      Optional<HostFacts> facts,
-      HostHealth health,
-      Optional<HostCertificates> certificates,
-      Optional<Failure> failure) {
-    static Seen nothing(Failure why) {
-      return new Seen(Optional.empty(), HostHealth.NONE, Optional.empty(), Optional.of(why));
-    }
   }
 
   /**
@@ -136,10 +126,19 @@ public final class ShowStatus {
   /** {@code known} takes the place of the features' problems that have the same code. */
   private Look look(ClusterSpec file, Duration patience, List<Problem> known)
       throws InterruptedException {
-    Map<NodeName, HostHealth> healths = new HashMap<>();
-    Map<NodeName, HostCertificates> certificates = new HashMap<>();
     features.forEach(feature -> feature.begin(file));
-    ClusterFacts facts = observe(file, patience, healths, certificates);
+    ClusterFacts seen = snapshot(file, patience);
+    Map<NodeName, HostHealth> healths = new HashMap<>();
+    for (NodeSpec node : file.nodes()) {
+      healths.put(
+          node.name(),
+          seen.host(node.name()).map(host -> HostHealth.of(host.report())).orElse(HostHealth.NONE));
+    }
+    ClusterFacts facts =
+        seen.api().isPresent() || ApiOutage.isConfirmed(file, seen, healths)
+            ? seen
+            : new ClusterFacts(
+                seen.hosts(), seen.unreachable(), askSlowMasters(file, seen, patience));
     facts.requireManaged(file);
     ClusterSpec spec = EffectiveSpec.of(file, facts);
     ClusterState cluster = new ClusterState(file, spec, facts);
@@ -149,6 +148,7 @@ public final class ShowStatus {
     findings.forEach(part -> probes.addAll(part.problems()));
     known.forEach(problem -> probes.removeIf(other -> other.code().equals(problem.code())));
     probes.addAll(known);
+    probes.addAll(warnings);
     facts.pendingAdoption(file).ifPresent(probes::add);
     if (AdminAccess.isLost(hosts, spec, facts)) {
       probes.add(AdminAccess.problem(spec));
@@ -160,42 +160,25 @@ public final class ShowStatus {
                 cluster,
                 Features.files(spec),
                 healths,
-                certificates,
+                HostCertificates.ofNodes(facts.hostsOf(file.nodes())),
                 clock.instant(),
                 probes,
                 found)
             .with(findings));
   }
 
-  private ClusterFacts observe(
-      ClusterSpec spec,
-      Duration patience,
-      Map<NodeName, HostHealth> healths,
-      Map<NodeName, HostCertificates> certificates)
-      throws InterruptedException {
-    Map<NodeName, HostFacts> facts = new HashMap<>();
-    Map<NodeName, Failure> unreachable = new HashMap<>();
-    // a host's time limit begins when its turn does
-    Iterator<Seen> all =
-        FanOut.map(spec.nodes(), WINDOW, node -> seeWithin(spec, node, patience)).iterator();
-    for (NodeSpec node : spec.nodes()) {
-      Seen seen = all.next();
-      seen.facts().ifPresent(host -> facts.put(node.name(), host));
-      seen.certificates().ifPresent(found -> certificates.put(node.name(), found));
-      seen.failure().ifPresent(why -> unreachable.put(node.name(), why));
-      healths.put(node.name(), seen.health());
-    }
-    Optional<ClusterApi> api =
-        Observe.askAny(
-            Observe.ready(spec, facts), patience, master -> askWithPatience(spec, master));
-    if (!Observe.ready(spec, facts).contains(spec.masters().getFirst())) {
+  private ClusterFacts snapshot(ClusterSpec spec, Duration patience) throws InterruptedException {
+    ClusterFacts facts =
+        Observe.snapshot(
+            spec,
+            node -> seeWithin(spec, node, patience),
+            master -> askWithPatience(spec, master),
+            patience);
+    if (!Observe.ready(spec, facts.hosts()).contains(spec.masters().getFirst())) {
       // The next inspection must not use this early answer.
       questions.take(spec.masters().getFirst(), Duration.ZERO);
     }
-    ClusterFacts seen = new ClusterFacts(facts, unreachable, api);
-    return api.isPresent() || ApiOutage.isConfirmed(spec, seen, healths)
-        ? seen
-        : new ClusterFacts(facts, unreachable, askSlowMasters(spec, seen, patience));
+    return facts;
   }
 
   /** Gives the API more time, and also queries it on masters that were too slow to inspect. */
@@ -211,16 +194,15 @@ public final class ShowStatus {
         masters, Duration.ZERO, master -> questions.take(master, limit).flatMap(answer -> answer));
   }
 
-  private Seen seeWithin(ClusterSpec spec, NodeSpec node, Duration patience)
+  /** The time limit of a host begins with its turn. */
+  private HostFacts seeWithin(ClusterSpec spec, NodeSpec node, Duration patience)
       throws InterruptedException {
     Duration expected = responseTimes.getOrDefault(node.name(), Duration.ZERO).multipliedBy(2);
     Duration limit =
         Duration.ofMillis(
             Math.max(patience.toMillis(), Math.min(expected.toMillis(), SLOW_HOST.toMillis())));
     looks.begin(node, () -> see(spec, node));
-    return looks
-        .take(node, limit)
-        .orElseGet(() -> Seen.nothing(ClusterHealth.timedOut(node, limit)));
+    return looks.take(node, limit).orElseThrow(() -> ClusterHealth.timedOut(node, limit));
   }
 
   private Optional<ClusterApi> askWithPatience(ClusterSpec spec, NodeSpec master)
@@ -230,39 +212,20 @@ public final class ShowStatus {
     return questions.take(master, limit).flatMap(answer -> answer);
   }
 
-  private Seen see(ClusterSpec spec, NodeSpec node) throws InterruptedException {
+  private HostFacts see(ClusterSpec spec, NodeSpec node) throws InterruptedException {
     Instant start = clock.instant();
-    Optional<HostFacts> facts = Optional.empty();
-    HostHealth health = HostHealth.NONE;
     try {
       hosts.login(node);
       // In a large cluster, this answer would be old by the time that all hosts have responded.
-      if (node.equals(spec.masters().getFirst()) && spec.nodes().size() <= WINDOW) {
+      if (node.equals(spec.masters().getFirst()) && spec.nodes().size() <= SMALL) {
         questions.begin(node, () -> observe.ask(spec, node));
       }
-      Background<HostHealth> proxy = Background.start(() -> health(node));
-      Background<HostCertificates> files =
-          Background.start(
-              () -> new ObserveCertificates(hosts, ObserveCertificates.Extent.DISK).of(node));
-      HostFacts host = observe.host(spec, node, Duration.ZERO);
-      facts = Optional.of(host);
-      health = proxy.result();
-      HostCertificates certificates = host.isNode() ? files.result() : HostCertificates.NONE;
+      HostFacts host = observe.probedHost(spec, node);
       responseTimes.put(node.name(), Duration.between(start, clock.instant()));
-      return new Seen(facts, health, Optional.of(certificates), Optional.empty());
+      return host;
     } catch (Failure failure) {
       responseTimes.remove(node.name());
-      return new Seen(facts, health, Optional.empty(), Optional.of(failure));
-    }
-  }
-
-  private HostHealth health(NodeSpec node) throws InterruptedException {
-    try {
-      Output output =
-          hosts.login(node).query(RemoteCommand.of(Scripts.script("checks/hosts/health")));
-      return output.isSuccess() ? HostHealth.parse(output.stdout()) : HostHealth.NONE;
-    } catch (Failure lost) {
-      return HostHealth.NONE;
+      throw failure;
     }
   }
 }

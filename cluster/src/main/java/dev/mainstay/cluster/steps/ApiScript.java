@@ -8,14 +8,7 @@ public record ApiScript(String doing, String script, List<String> arguments)
     implements RunnableAction {
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
-    context
-        .remote()
-        .run(
-            context.controlPlane().readyMaster(),
-            doing,
-            script,
-            arguments,
-            StepContext.API_DEADLINE);
+    context.runOnMaster(doing, script, arguments, StepContext.API_DEADLINE);
     return true;
   }
 }

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.steps;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -159,10 +159,7 @@ public final class ControlPlane {
                 return Optional.empty();
               }
             });
-    Optional<Failure> first = failures.stream().flatMap(Optional::stream).findFirst();
-    if (first.isPresent()) {
-      throw first.get();
-    }
+    Failure.throwIfPresent(failures.stream().flatMap(Optional::stream).findFirst());
   }
 
   /**

@@ -16,6 +16,11 @@ import java.util.List;
 public record NodeScript(
     NodeSpec node, String doing, String script, List<String> arguments, Duration deadline)
     implements RunnableAction {
+  /** A short script, which has {@link StepContext#HOST_DEADLINE}. */
+  public NodeScript(NodeSpec node, String doing, String script, List<String> arguments) {
+    this(node, doing, script, arguments, StepContext.HOST_DEADLINE);
+  }
+
   /** Runs the steps of a plan that has no other actions. */
   public static StepRunner<Action> runner(RemoteScripts remote) {
     return (step, _) -> ((NodeScript) step.action()).run(remote);

@@ -2,9 +2,9 @@ package dev.mainstay.cluster.steps;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.api.KubeClient;
+import dev.mainstay.cluster.gate.AnnouncedLosses;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.lock.Relock;
-import dev.mainstay.cluster.nodes.gate.AnnouncedLosses;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
@@ -99,12 +99,28 @@ public record StepContext(
     return KubeadmConfig.HostTraits.of(facts);
   }
 
-  /** Runs a script on a ready master, with the input that {@code input} renders for that master. */
-  public void feedMaster(
+  /** Runs a script without input on a ready master. */
+  public void runOnMaster(String doing, String script, List<String> arguments, Duration deadline)
+      throws InterruptedException {
+    remote.run(controlPlane.readyMaster(), doing, script, arguments, deadline);
+  }
+
+  /**
+   * Runs a script on a ready master, with the input that {@code input} renders for that master.
+   * Returns its output.
+   */
+  public String feedMaster(
       String doing, String script, Function<NodeSpec, String> input, List<String> arguments)
       throws InterruptedException {
     NodeSpec master = controlPlane.readyMaster();
-    remote.feed(master, doing, script, Secret.of(input.apply(master)), arguments, API_DEADLINE);
+    return remote.feed(
+        master, doing, script, Secret.of(input.apply(master)), arguments, API_DEADLINE);
+  }
+
+  /** Runs a script without input on a host, within {@link #HOST_DEADLINE}. Returns its output. */
+  public String runOn(NodeSpec node, String doing, String script, List<String> arguments)
+      throws InterruptedException {
+    return remote.run(node, doing, script, arguments, HOST_DEADLINE);
   }
 
   /** Runs a script with input on a host, within {@link #HOST_DEADLINE}. */

@@ -3,8 +3,8 @@ package dev.mainstay.cluster.steps;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 import static java.util.stream.Collectors.toSet;
 
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
-import dev.mainstay.cluster.checks.cluster.PodRoutes;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.PodRoutes;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
@@ -38,20 +38,19 @@ import java.util.stream.Stream;
  * Waits until the cluster is healthy. Every node must be Ready, reach the API through its local
  * proxy, and have routes to the pods of the other nodes. Every etcd member must be a healthy voter
  * that is registered by name, and the add-ons must be ready.
+ *
+ * @param facts the hosts that could not be inspected before are not waited for now
  */
-public final class VerifyCluster {
+public record VerifyCluster(
+    ClusterSpec spec,
+    ClusterFacts facts,
+    RemoteScripts remote,
+    ControlPlane controlPlane,
+    Observe observe) {
   private static final Duration PAUSE = Duration.ofMillis(500);
   public static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration SHORT = Duration.ofSeconds(30);
   private static final String ROUTE = "route ";
-
-  private final ClusterSpec spec;
-  private final ClusterFacts facts;
-  private final List<NodeSpec> reachable;
-  private final Set<NodeName> masters;
-  private final RemoteScripts remote;
-  private final ControlPlane controlPlane;
-  private final Observe observe;
 
   public static final String ID = "cluster/verify";
   public static final String TITLE = "verify the cluster";
@@ -73,27 +72,6 @@ public final class VerifyCluster {
     ClusterFacts facts = observe.all(spec);
     return new VerifyCluster(spec, facts, remote, new ControlPlane(spec, facts, remote), observe)
         .await(progress);
-  }
-
-  /**
-   * Looks at nothing yet.
-   *
-   * @param facts the hosts that could not be looked at before are not waited for now
-   */
-  public VerifyCluster(
-      ClusterSpec spec,
-      ClusterFacts facts,
-      RemoteScripts remote,
-      ControlPlane controlPlane,
-      Observe observe) {
-    this.spec = spec;
-    this.facts = facts;
-    this.reachable = facts.reachable(spec.nodes());
-    this.masters =
-        reachable.stream().filter(NodeSpec::isMaster).map(NodeSpec::name).collect(toSet());
-    this.remote = remote;
-    this.controlPlane = controlPlane;
-    this.observe = observe;
   }
 
   /**
@@ -170,6 +148,8 @@ public final class VerifyCluster {
     if (api.isEmpty()) {
       return List.of("the API server does not respond");
     }
+    Set<NodeName> masters =
+        facts.reachable(spec.masters()).stream().map(NodeSpec::name).collect(toSet());
     List<String> unhealthy =
         Stream.concat(
                 ClusterHealth.problems(spec, facts, api.get(), masters).stream()
@@ -180,7 +160,8 @@ public final class VerifyCluster {
       return unhealthy;
     }
     Map<NodeName, List<String>> routes = new ConcurrentHashMap<>();
-    List<String> silent = silentProxies(routes);
+    List<String> silent =
+        FanOut.present(facts.reachable(spec.nodes()), node -> silence(node, routes));
     return silent.isEmpty()
         ? PodRoutes.missing(spec, api.get(), routes).stream().map(ClusterHealth::line).toList()
         : silent;
@@ -193,11 +174,6 @@ public final class VerifyCluster {
         .flatMap(node -> spec.nodeNameOf(node.name()).stream())
         .filter(name -> facts.host(name).isPresent())
         .map(name -> name + ": is still declared dead");
-  }
-
-  private List<String> silentProxies(Map<NodeName, List<String>> routes)
-      throws InterruptedException {
-    return FanOut.present(reachable, node -> silence(node, routes));
   }
 
   private Optional<String> silence(NodeSpec node, Map<NodeName, List<String>> routes)

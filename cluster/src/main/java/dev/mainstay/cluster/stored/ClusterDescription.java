@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.stored;
 
+import dev.mainstay.cluster.api.OrderedMap;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.Address;
@@ -204,13 +205,9 @@ public record ClusterDescription(ClusterSpec spec, List<String> networkManifests
   }
 
   private String manifest(Map<String, Object> document) {
-    Map<String, Object> metadata = new LinkedHashMap<>();
-    metadata.put("name", "mainstay");
-    metadata.put("namespace", "kube-system");
-    Map<String, Object> map = new LinkedHashMap<>();
-    map.put("apiVersion", "v1");
-    map.put("kind", "ConfigMap");
-    map.put("metadata", metadata);
+    Map<String, Object> metadata = OrderedMap.of("name", "mainstay", "namespace", "kube-system");
+    Map<String, Object> map =
+        OrderedMap.of("apiVersion", "v1", "kind", "ConfigMap", "metadata", metadata);
     Map<String, String> data = new LinkedHashMap<>(ownFiles());
     data.put("cluster.json", JSON.writeValueAsString(document));
     map.put("data", data);

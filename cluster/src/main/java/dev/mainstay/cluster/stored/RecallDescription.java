@@ -2,8 +2,8 @@ package dev.mainstay.cluster.stored;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.HostsFile;
-import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.facts.HostsFile;
+import dev.mainstay.cluster.facts.NodeIdentity;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.Failure;
@@ -27,17 +27,11 @@ import tools.jackson.databind.JsonNode;
  * Reads the stored configuration from a master, for a control machine that has lost its files.
  * Changes nothing.
  */
-public final class RecallDescription {
+public record RecallDescription(Hosts hosts) {
   private static final Duration SHORT = Duration.ofMinutes(1);
   private static final Pattern FILE =
       Pattern.compile("(network|apiserver)-([0-9]{1,3}\\.yaml|[a-z-]{1,60})");
   private static final Set<String> KEYS = Set.of("node", "hosts", "description");
-
-  private final RemoteScripts remote;
-
-  public RecallDescription(Hosts hosts) {
-    this.remote = new RemoteScripts(hosts);
-  }
 
   /**
    * The recovered configuration.
@@ -58,7 +52,7 @@ public final class RecallDescription {
    *     answer is torn
    */
   public Recalled recall(NodeSpec host) throws InterruptedException {
-    Output output = remote.look(host, "stored/description", List.of(), SHORT);
+    Output output = new RemoteScripts(hosts).look(host, "stored/description", List.of(), SHORT);
     Map<String, String> parts = parts(host, output);
     Optional<NodeIdentity> identity = NodeIdentity.parse(parts.getOrDefault("node", ""));
     if (identity.isEmpty()) {

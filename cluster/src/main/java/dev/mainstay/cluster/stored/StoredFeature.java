@@ -9,8 +9,8 @@ import static dev.mainstay.cluster.pipeline.Milestone.NODES_UPDATED;
 import static dev.mainstay.cluster.pipeline.Milestone.SECOND_NODE_JOINED;
 import static dev.mainstay.cluster.pipeline.Milestone.SETTINGS_STORED;
 
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
-import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.support;
 
-import dev.mainstay.cluster.addons.objects.HiddenValues;
+import dev.mainstay.cluster.logs.HiddenValues;
 import dev.mainstay.cluster.logs.SecretPatterns;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;

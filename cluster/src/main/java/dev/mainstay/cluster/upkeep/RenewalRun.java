@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.upkeep;
 
+import dev.mainstay.model.Worded;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -13,16 +13,11 @@ import java.util.Optional;
 public record RenewalRun(
     Duration age, Result result, String message, Optional<Duration> renewalAge) {
   /** The outcome of a run. */
-  public enum Result {
+  public enum Result implements Worded {
     /** Nothing is due any more. */
     OK,
     /** Something is due, but it is not yet safe or possible to renew it. */
     WAITING,
-    FAILED;
-
-    /** The constant in lower case, as in the JSON. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    FAILED
   }
 }

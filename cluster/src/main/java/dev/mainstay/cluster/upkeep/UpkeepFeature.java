@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.upkeep;
 
-import dev.mainstay.cluster.hosts.HostService;
+import dev.mainstay.cluster.facts.HostService;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.remote.HostFile;

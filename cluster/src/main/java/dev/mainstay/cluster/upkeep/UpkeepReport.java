@@ -2,6 +2,7 @@ package dev.mainstay.cluster.upkeep;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
+import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.GoDuration;
@@ -11,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -24,10 +25,7 @@ import java.util.stream.Stream;
 public record UpkeepReport(Optional<RenewalRun> renewal, List<String> conflicts) {
   public static final UpkeepReport NONE = new UpkeepReport(Optional.empty(), List.of());
 
-  private static final Pattern RUN =
-      Pattern.compile("(?m)^renewal (-?\\d{1,12}) (ok|waiting|failed) ?(.*)$");
-  private static final Pattern RENEWED = Pattern.compile("(?m)^renewed (-?\\d{1,12})$");
-  private static final Pattern CONFLICT = Pattern.compile("(?m)^repair-conflict (hosts|proxy)$");
+  private static final Pattern RUN = Pattern.compile("(-?\\d{1,12}) (ok|waiting|failed) ?(.*)");
 
   /** The timer runs every minute, and stops a task after ten. */
   private static final Duration OVERDUE = Duration.ofHours(1);
@@ -36,24 +34,26 @@ public record UpkeepReport(Optional<RenewalRun> renewal, List<String> conflicts)
     conflicts = List.copyOf(conflicts);
   }
 
-  /** Reads the lines of {@code checks/hosts/health.sh} that concern it, and ignores the others. */
-  public static UpkeepReport parse(String text) {
-    Optional<Duration> renewed = RENEWED.matcher(text).results().findFirst().map(UpkeepReport::age);
+  /** Reads the lines of {@code report_upkeep}. */
+  public static UpkeepReport of(HostReport report) {
     return new UpkeepReport(
-        RUN.matcher(text)
-            .results()
-            .findFirst()
+        report
+            .first("renewal")
+            .map(RUN::matcher)
+            .filter(Matcher::matches)
             .map(run ->
                 new RenewalRun(
-                    age(run),
+                    age(run.group(1)),
                     RenewalRun.Result.valueOf(run.group(2).toUpperCase(Locale.ROOT)),
                     run.group(3).strip(),
-                    renewed)),
-        CONFLICT.matcher(text).results().map(conflict -> conflict.group(1)).toList());
+                    report.first("renewed").map(UpkeepReport::age))),
+        report.all("repair-conflict").stream()
+            .filter(List.of("hosts", "proxy")::contains)
+            .toList());
   }
 
-  private static Duration age(MatchResult line) {
-    return Duration.ofSeconds(Math.max(0, Long.parseLong(line.group(1))));
+  private static Duration age(String seconds) {
+    return Duration.ofSeconds(Math.max(0, Long.parseLong(seconds)));
   }
 
   /** The last run, unless the cluster file has turned automatic renewal off. */

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.verify;
 
-import java.util.Locale;
+import dev.mainstay.model.Worded;
 
 /**
  * The result of one check.
@@ -11,7 +11,7 @@ import java.util.Locale;
  */
 public record CheckResult(Check check, String node, String target, State state, String detail) {
   /** What is tested. */
-  public enum Check {
+  public enum Check implements Worded {
     START,
     PODS,
     MTU,
@@ -21,24 +21,16 @@ public record CheckResult(Check check, String node, String target, State state, 
     LOGS,
     EXEC,
     SCHEDULE,
-    VOLUME;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    VOLUME
   }
 
   /** From best to worst. */
-  public enum State {
+  public enum State implements Worded {
     /** The check does not apply to this cluster. */
     SKIPPED,
     PASSED,
     UNKNOWN,
-    FAILED;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    FAILED
   }
 
   /** Passed if {@code failure} is empty. */

@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.verify;
 
 import dev.mainstay.cluster.checks.pods.ClusterMessages;
+import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
-import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.verify.CheckResult.Check;
@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -65,8 +64,7 @@ public record RunVerification(
           spec, List.of(), diagnosis.causes(), Duration.between(began, clock.instant()));
     }
     TestPods pods =
-        new TestPods(
-            new RemoteScripts(hosts, stop), spec, Observe.ready(spec, facts.hosts()).getFirst());
+        new TestPods(new RemoteScripts(hosts, stop), spec, facts.readyMasters(spec).getFirst());
     List<CheckResult> results = new ArrayList<>();
     List<Problem> problems = new ArrayList<>();
     try {
@@ -151,8 +149,8 @@ public record RunVerification(
             servers,
             STREAMS_AT_ONCE,
             server -> {
-              Map<String, List<String>> lines =
-                  KeyedLines.parse(
+              HostReport lines =
+                  HostReport.parse(
                       new Queries(pods.remote())
                           .run(
                               pods.master(),
@@ -163,8 +161,8 @@ public record RunVerification(
               String node = server.node().name().value();
               return Stream.of(Check.LOGS, Check.EXEC)
                   .map(check ->
-                      Optional.ofNullable(lines.get(check.word()))
-                          .map(List::getFirst)
+                      lines
+                          .first(check.word())
                           .map(output ->
                               CheckResult.of(
                                   check,

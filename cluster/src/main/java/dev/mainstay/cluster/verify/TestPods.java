@@ -6,7 +6,7 @@ import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.checks.pods.ClusterMessages;
-import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.FanOut;
@@ -23,7 +23,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -131,7 +130,7 @@ record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String 
         timeout,
         () -> {
           Fields.items(api().tryGet(request("pods").with("labelSelector", "app=" + app)))
-              .forEach(pod -> pods.put(text(pod, "/metadata/name"), pod));
+              .forEach(pod -> pods.put(Fields.name(pod), pod));
           return !pods.isEmpty() && pods.values().stream().allMatch(isDone);
         });
     return pods;
@@ -224,15 +223,15 @@ record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String 
     List<String> arguments =
         Stream.concat(Stream.of(namespace, name(node)), addresses.stream().map(Address::value))
             .toList();
-    Map<String, List<String>> lines =
-        KeyedLines.parse(
+    HostReport lines =
+        HostReport.parse(
             remote.run(
                 node, "starting a server in the test pod", "verify/serve", arguments, DEADLINE));
     return new Server(
         node,
-        Integer.parseInt(Objects.requireNonNull(lines.get("pid")).getFirst()),
+        Integer.parseInt(lines.first("pid").orElseThrow()),
         addresses,
-        lines.getOrDefault("nameserver", List.of()).stream().findFirst().flatMap(Address::parse));
+        lines.first("nameserver").flatMap(Address::parse));
   }
 
   /**

@@ -48,7 +48,7 @@ record TestVolume(TestPods pods) {
             metadata: {name: volume}
             spec: {storageClassName: '%s', accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
             """
-                    .formatted(text(standard.get(), "/metadata/name"))
+                    .formatted(Fields.name(standard.get()))
                 + TestPods.pod(
                     NAME,
                     NAME,
@@ -80,7 +80,7 @@ record TestVolume(TestPods pods) {
                         && volume
                             .at("/metadata/annotations/volume.beta.kubernetes.io~1storage-class")
                             .asString(text(volume, "/spec/storageClassName"))
-                            .equals(text(storageClass, "/metadata/name")));
+                            .equals(Fields.name(storageClass)));
     return Optional.of("a claim could bind one of your existing volumes")
         .filter(_ -> bindsExisting);
   }

@@ -3,10 +3,10 @@
 # Needs: certificates certificates/damage certificates/keys failed-reads
 set +e
 stop_on_failed_reads
-find_static_processes
-# This replaces the prelude's function, which would search again.
-static_process() { echo "${static_processes[$1]:-}"; }
+use_static_processes
 report_damage
-report_shared_keys
+queue_shared_keys
+print_digests
 report_stale_components
 certificates_here "$1"
+echo end

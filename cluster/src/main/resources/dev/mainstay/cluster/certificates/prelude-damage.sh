@@ -1,34 +1,55 @@
 # Finds certificates, keys and kubeconfigs that are missing, empty or truncated. No key is printed.
+# Needs: texts
+# Whether the text $2 has all parts of the file $1, and no PEM block without its footer.
+is_complete() {
+  local lines line value open='' found='' part parts=key
+  split_lines "$2"
+  for line in "${lines[@]}"; do
+    case $line in
+      '-----BEGIN '*) open=yes ;;
+      '-----END '*CERTIFICATE*----- | '-----END '*CERTIFICATE*-----$'\r') open='' found+=' certificate ' ;;
+      '-----END '*----- | '-----END '*-----$'\r') open='' found+=' key ' ;;
+      *:*)
+        [[ $line =~ ^[[:blank:]]*(server|certificate-authority|client-certificate|client-key)(-data)?:[[:blank:]]+([^[:space:]]+) ]] || continue
+        part=${BASH_REMATCH[1]} value=${BASH_REMATCH[3]}
+        if [ -n "${BASH_REMATCH[2]}" ]; then
+          # This is the base64 of a text that ends with the dashes of a PEM footer.
+          [[ ${#value} -gt 100 && $((${#value} % 4)) = 0 && ${value: -8} =~ LS0t(LS0K|Cg==|LQo=|LQ==|LS0=)?$ ]] || continue
+        else
+          [[ $part = server || $value = *.@(pem|crt|key) ]] || continue
+        fi
+        found+=" $part "
+        ;;
+    esac
+  done
+  case $1 in *.conf) parts='server certificate-authority client-certificate client-key' ;; *.pem) parts='certificate key' ;; *.crt) parts=certificate ;; esac
+  for part in $parts; do [[ $found = *" $part "* ]] || return; done
+  [ -z "$open" ]
+}
 # Prints "missing FILE", "empty FILE" or "truncated FILE" for each of the files $@ that is not complete.
 incomplete_files() {
-  local file present=()
+  local file text
   for file; do
-    if [ ! -e "$file" ]; then echo "missing $file"; elif [ ! -s "$file" ]; then echo "empty $file"; else present+=("$file"); fi
+    if [ ! -e "$file" ]; then
+      echo "missing $file"
+    elif [ ! -s "$file" ]; then
+      echo "empty $file"
+    elif ! read_text "$file" || ! is_complete "$file" "$text"; then
+      echo "truncated $file"
+    fi
   done
-  [ ${#present[@]} = 0 ] || awk '
-    # base64 of a text that ends with the dashes of a PEM footer
-    function embeds_pem(value) {return length(value) > 100 && length(value) % 4 == 0 && value ~ /LS0t(LS0K|Cg==|LQo=|LQ==|LS0=)?$/}
-    /^-----BEGIN / {open[FILENAME] = 1}
-    /^-----END .*-----\r?$/ {open[FILENAME] = 0; has[FILENAME, $0 ~ /CERTIFICATE/ ? "certificate" : "key"]}
-    $1 == "server:" {has[FILENAME, "server"]}
-    $1 ~ /^(certificate-authority|client-certificate|client-key)-data:$/ && embeds_pem($2) {has[FILENAME, substr($1, 1, length($1) - 6)]}
-    $1 ~ /^(certificate-authority|client-certificate|client-key):$/ && $2 ~ /[.](pem|crt|key)$/ {has[FILENAME, substr($1, 1, length($1) - 1)]}
-    END {
-      for (i = 1; i < ARGC; i++) {
-        file = ARGV[i]
-        count = split(file ~ /[.]conf$/ ? "server certificate-authority client-certificate client-key" : file ~ /[.]pem$/ ? "certificate key" : file ~ /[.]crt$/ ? "certificate" : "key", parts)
-        whole = !open[file]
-        for (part = 1; part <= count; part++) if (!((file, parts[part]) in has)) whole = 0
-        if (!whole) print "truncated " file
-      }
-    }' "${present[@]}"
+}
+# Whether the file $1 has a line that starts with the regular expression $2.
+has_line() {
+  local text
+  read_text "$1" && [[ $'\n'$text =~ $'\n'$2 ]]
 }
 # Prints the files that this node needs, one per line.
 required_files() {
   local pki=/etc/kubernetes/pki kubelet=/var/lib/kubelet/pki
   printf '%s\n' $pki/ca.crt /etc/kubernetes/kubelet.conf
-  grep -qs client-certificate-data: /etc/kubernetes/kubelet.conf || echo $kubelet/kubelet-client-current.pem
-  if ! grep -qE '^(serverTLSBootstrap: true|tlsCertFile:)' /var/lib/kubelet/config.yaml; then
+  has_line /etc/kubernetes/kubelet.conf '[[:blank:]]*client-certificate-data:' || echo $kubelet/kubelet-client-current.pem
+  if ! has_line /var/lib/kubelet/config.yaml '(serverTLSBootstrap: true|tlsCertFile:)'; then
     printf '%s\n' $kubelet/kubelet.{crt,key}
   elif [ -e $kubelet/kubelet-server-current.pem ]; then
     echo $kubelet/kubelet-server-current.pem
@@ -55,12 +76,14 @@ intact_content() {
 }
 # Prints "damaged KIND FILE" for each required file that is not complete, and "spare FILE" if this host can restore it by itself.
 report_damage() {
-  local files kind file
+  local lines line file
   # Nothing is required of a host that is joining, leaving or being reset.
-  [ "$(cat /etc/mainstay/stage 2> /dev/null)" = provisioned ] && [ -f /var/lib/kubelet/config.yaml ] || return 0
-  mapfile -t files < <(required_files)
-  incomplete_files "${files[@]}" | while read -r kind file; do
-    echo "damaged $kind $file"
+  has_line /etc/mainstay/stage $'provisioned\n?$' && [ -f /var/lib/kubelet/config.yaml ] || return 0
+  # shellcheck disable=SC2046  # words
+  split_lines "$(incomplete_files $(required_files))"
+  for line in "${lines[@]}"; do
+    echo "damaged $line"
+    file=${line#* }
     case $file in */ca.* | */front-proxy-ca.* | */sa.*) ! intact_content "$file" > /dev/null || echo "spare $file" ;; esac
   done
 }

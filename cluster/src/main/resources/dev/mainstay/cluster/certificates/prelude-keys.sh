@@ -1,23 +1,17 @@
 # Compares the keys that all masters share. No key is printed.
-# Needs: static-processes
-# Prints "shared-key FILE SHA256" for each key that all masters share, without regard to its whitespace. Prints "shared-key FILE -" if masters may
-# differ: during a CA rotation, or if the API server accepts several service account keys.
-report_shared_keys() {
-  local file text part sum files=() parts=()
+# Needs: fingerprints static-processes
+# Queues "shared-key SHA256 FILE" for each key that all masters share, without regard to its whitespace. Prints "shared-key - FILE" if
+# masters may differ: during a CA rotation, or if the API server accepts several service account keys.
+queue_shared_keys() {
+  local file text
   for file in /etc/kubernetes/pki/{sa.key,sa.pub,ca.key,etcd/ca.key,front-proxy-ca.key}; do
-    [ -s $file ] || continue
-    IFS= read -r -d '' text < $file || true
-    if [ -e /var/lib/mainstay/ca-rotation ] || [[ $file = *.pub && $text = *-BEGIN*-BEGIN* ]]; then
-      echo "shared-key $file -"
+    [ -s $file ] && read_text $file || continue
+    if [ -e /var/lib/mainstay/ca-rotation ] || [[ $file = *.pub && $text =~ -BEGIN.*-BEGIN ]]; then
+      echo "shared-key - $file"
     else
-      exec {part}<<< "${text//[[:space:]]/}"
-      files+=("$file") parts+=("/dev/fd/$part")
+      queue_text_digest shared-key $file "${text//[[:space:]]/}"
     fi
   done
-  [ ${#files[@]} = 0 ] || while read -r sum _; do
-    echo "shared-key ${files[0]} $sum"
-    files=("${files[@]:1}")
-  done < <(sha256sum "${parts[@]}")
 }
 # Prints "stale COMPONENT" for each component that cannot see the current keys until it restarts. Either a repair has replaced them, or its
 # container still mounts a directory that was deleted.

@@ -2,7 +2,7 @@
 # content may leave the host: always, never, or public if every user of the host can read it.
 # Prints "current PATH MODE SHA256 CONTENT" for each file, and an "original" line if Mainstay has saved the file that it replaced. MODE is
 # "absent" without a file. CONTENT is "secret", "large", or a colon and base64.
-# Needs: ownership hosts/preparation/state
+# Needs: ownership nodes/preparation/state
 limit=$1
 shift
 

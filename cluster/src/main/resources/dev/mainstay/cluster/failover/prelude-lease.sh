@@ -43,24 +43,3 @@ update_lease() {
   patch="{\"metadata\":{\"resourceVersion\":\"$version\",\"labels\":{\"$prefix/state\":\"$1\"},\"annotations\":{${annotations#,}}}}"
   call_api PATCH "$leases/$node" merge-patch+json "${patch//\"\"/null}" && parse_lease
 }
-api_time() { TZ=UTC printf '%(%FT%TZ)T' -1; }
-# Logs the message $3, and records it as an Event with the type $1 and the reason $2. Its name follows from the verdict, so several
-# masters create only one.
-record_event() {
-  local time event
-  time=$(api_time)
-  echo "$node: $3"
-  event="\"metadata\":{\"name\":\"$node.${2,,}.${verdict//[!0-9]/}\"},\"involvedObject\":{\"kind\":\"Node\",\"name\":\"$node\",\"uid\":\"$node\"}"
-  event+=",\"type\":\"$1\",\"reason\":\"$2\",\"message\":\"$3\",\"source\":{\"component\":\"mainstay-failover\"}"
-  event+=",\"count\":1,\"firstTimestamp\":\"$time\",\"lastTimestamp\":\"$time\""
-  call_api POST /api/v1/namespaces/default/events json "{$event}" || [ "$http_status" = 409 ]
-}
-# Runs a command that reads and changes an object, and repeats it after a conflict.
-retry_conflicts() {
-  for _ in 1 2 3 4 5; do
-    http_status=''
-    ! "$@" || return 0
-    [ "$http_status" = 409 ] || return 1
-  done
-  return 1
-}

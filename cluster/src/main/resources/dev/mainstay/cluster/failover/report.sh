@@ -3,11 +3,12 @@
 #   age SECONDS      how long ago it wrote its report
 #   report JSON
 #   earlier, and "dead NODE SECONDS", for the shell service of an earlier release
+# Needs: processes texts
 report=/run/mainstay-node-failover.json
 pid=$(systemctl show -p MainPID --value mainstay-node-failover.service)
-[ "$pid" != 0 ] && started=$(ps -o etimes= -p "$pid") || exit 0
-echo started $started
-if ! grep -q dev.mainstay.controller /etc/mainstay/node-failover.sh; then
+[ "$pid" != 0 ] && find_age "$pid" || exit 0
+echo "started $age"
+if ! read_text /etc/mainstay/node-failover.sh || [[ ! $text =~ dev.mainstay.controller ]]; then
   echo earlier yes
   read -r now _ < /proc/uptime
   [ ! -e /run/mainstay-dead-nodes ] ||

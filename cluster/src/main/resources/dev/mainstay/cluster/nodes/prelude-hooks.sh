@@ -1,5 +1,5 @@
 # What features do on a host when other features change its state.
-# Needs: control-plane failover/remove ingress/remove network/virtualip/remove units volumes/backup/remove volumes/disks/remove
+# Needs: control-plane failover/remove hosts/remove-acme network/virtualip/remove units hosts/remove-volume-backup hosts/remove-volume-cleanup
 before_api_server_stops() { hand_over_virtual_ip; }
 before_reset() {
   remove_virtual_ip

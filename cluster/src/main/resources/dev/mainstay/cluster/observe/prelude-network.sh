@@ -1,5 +1,5 @@
 # Inspects the host's network. This also works on a host that is missing ip and ss, which it receives later with the host tools.
-# Needs: addresses
+# Needs: addresses interfaces report
 # Prints the host's addresses, one per line.
 all_addresses() {
   local address
@@ -36,4 +36,37 @@ listeners() {
   else
     for port in $(cat /proc/net/tcp{,6} 2> /dev/null | awk '$4 == "0A" {sub(/.*:/, "", $2); print $2}'); do echo "$((16#$port)) ?"; done
   fi
+}
+# Whether a program may be listening on a port of the ingress. The kernel lists the listening sockets first.
+may_listen_for_ingress() {
+  local file text
+  for file in /proc/net/tcp{,6}; do
+    read_text $file 30000 || continue
+    [[ ! $text =~ :(0050|01BB|280E)\ 0+:0000\ 0A ]] && [[ ${#text} != 30000 || ${text: -400} != *':0000 0A'* ]] || return 0
+  done
+  return 1
+}
+# Prints the host's own addresses, the gateways of its pods, and the MTU of the interface that carries flannel's traffic.
+report_addresses() {
+  local lines line address name virtual='' settled='' link='' deprecated='' ipv6=0
+  { read -r virtual < /run/mainstay-virtual-ip/address; read -r settled < /etc/mainstay/address; } 2> /dev/null
+  read_interfaces
+  command -v ip > /dev/null || interfaces=$(all_addresses 2> /dev/null | sed 's|.*|0: - inet &/0|')
+  split_lines "$interfaces"
+  for line in "${lines[@]}"; do
+    [[ $line =~ ^[0-9]+:\ ([^ ]+)\ +inet6?\ ([^ /]+) ]] || continue
+    name=${BASH_REMATCH[1]} address=${BASH_REMATCH[2]}
+    [ "$address" != "$settled" ] || link=${link:-$name}
+    [[ $name != cni0 || $line != *' scope global '* || ! -f /run/flannel/subnet.env ]] || say pod-gateway "$address"
+    [[ $address != *:* || $line != *' deprecated '* ]] || deprecated+=,$address
+    case $address in "$virtual" | 127.* | ::1 | fe80:*) continue ;; *:*) ipv6=$((ipv6 + 1)) ;; esac
+    say local-address "$address"
+  done
+  [ $ipv6 -lt 2 ] || [ -z "$deprecated" ] || say hazard "deprecated-addresses ${deprecated:1}"
+  say_files /run/flannel/subnet.env
+  # The backend host-gw has no tunnel.
+  [ -f /run/flannel/subnet.env ] || link=''
+  for name in /sys/class/net/flannel{.1,-v6.1}/lower_*/mtu "/sys/class/net/$link/mtu"; do
+    ! { read -r line < "$name"; } 2> /dev/null || { say link-mtu "$line"; break; }
+  done
 }

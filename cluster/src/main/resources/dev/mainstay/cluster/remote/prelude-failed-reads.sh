@@ -5,7 +5,7 @@ stop_on_failed_reads() {
   local program
   exec {failed_reads}>&2
   trap 'exit 74' USR1
-  for program in awk base64 basename cat cut df find flock grep head ls openssl paste pgrep sed sha256sum sort stat systemctl tail tr xargs; do
+  for program in awk base64 basename cat cut df find flock grep head ip ls openssl paste pgrep sed sha256sum sort stat systemctl tail tr xargs; do
     ! type -P $program > /dev/null || eval "$program() { command $program \"\$@\" || judge_failure \$? $program \"\$@\"; }"
   done
 }

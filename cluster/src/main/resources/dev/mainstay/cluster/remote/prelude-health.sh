@@ -20,20 +20,6 @@ api_serves() {
     *) return 1 ;;
   esac
 }
-# Prints "cut-off ID ID...": the ID of this host's etcd member, then the IDs of the members that it cannot reach, including those that are
-# down. Prints nothing if it reaches all of them. etcd probes each peer itself. Starting half a minute after its start, it logs the
-# unreachable ones every five seconds. Its connections prove nothing, because TCP keeps a connection open for 15 minutes while all packets
-# are dropped.
-cut_off_members() {
-  local log lost
-  log=$(ls -t /var/log/pods/kube-system_etcd-*/etcd/*.log 2> /dev/null | head -n 1)
-  [ -n "$log" ] || return 0
-  lost=$(tail -qc 200000 "$log" | awk -v since="$(date -u -d '12 seconds ago' +%FT%T)" '
-    /prober detected unhealthy status/ && match($0, /"ts":"[^"]*"/) && substr($0, RSTART + 6, 19) >= since &&
-      match($0, /"remote-peer-id":"[0-9a-f]*"/) {print substr($0, RSTART + 18, RLENGTH - 19)}' | sort -u | paste -sd ' ')
-  [ -n "$lost" ] || return 0
-  etcd_says /metrics | awk -F'"' -v lost="$lost" '/^etcd_server_id[{]/ {print "cut-off " $2 " " lost; exit}'
-}
 # Prints the response of this host's etcd to a GET of $1 on its metrics port, which is very cheap. Prints nothing if etcd does not respond.
 etcd_says() {
   { exec 7<> /dev/tcp/127.0.0.1/2381; } 2> /dev/null || return 0

@@ -76,14 +76,3 @@ tunnel_limits() {
   done
   wait
 }
-# Prints "stalled-peer ADDRESS" for each of the tunnel addresses $@ that accepts a connection but does not respond to a full-size packet.
-# This takes a second at most, while the search for the size that passes takes several.
-stalled_peers() {
-  local peer said
-  [ $# != 0 ] || return 0
-  # shellcheck disable=SC2016  # expanded by the inner shell
-  said=$(within_a_second 'for peer in "${@:2}"; do { ! send_packet tcp "$peer" "$1" || echo "passed $peer"; } & done; wait' "$tunnel_mtu" "$@"; echo .)
-  for peer; do
-    [[ $said != *"connected $peer"$'\n'* || $said = *"passed $peer"$'\n'* ]] || echo "stalled-peer $peer"
-  done
-}

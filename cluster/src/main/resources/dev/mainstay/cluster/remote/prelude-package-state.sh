@@ -31,10 +31,12 @@ await_package_manager() {
     sleep 1
   done
 }
+has_no_unfinished_packages() {
+  ! grep -qsE '^Status: .* (half-installed|unpacked|half-configured|triggers-awaited|triggers-pending)$' /var/lib/dpkg/status
+}
 # Whether dpkg has stopped in the middle of its work.
 dpkg_was_interrupted() {
   [ -f /var/lib/dpkg/status ] || return 1
-  compgen -G '/var/lib/dpkg/updates/[0-9]*' > /dev/null ||
-    grep -qE '^Status: .* (half-installed|unpacked|half-configured|triggers-awaited|triggers-pending)$' /var/lib/dpkg/status || return 1
+  compgen -G '/var/lib/dpkg/updates/[0-9]*' > /dev/null || ! has_no_unfinished_packages || return 1
   ! busy_package_manager > /dev/null
 }

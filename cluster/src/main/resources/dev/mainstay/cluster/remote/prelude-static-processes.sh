@@ -10,3 +10,9 @@ find_static_processes() {
     [[ ! $cgroup =~ pod[0-9a-f]{32}([^0-9a-f]|$) ]] || : "${static_processes[$name]:=$pid}"
   done < <(pgrep -lx 'etcd|kube-apiserver|kube-controller|kube-scheduler')
 }
+# For a script that changes nothing: makes static_process use a single search.
+use_static_processes() {
+  find_static_processes
+  # shellcheck disable=SC2317  # called by other functions
+  static_process() { echo "${static_processes[$1]:-}"; }
+}

@@ -1,6 +1,6 @@
 # Undoes what kubeadm did on this host. Its etcd member must have been removed before. $1: the stage that it was seen at, -
 # for none; or "aside" where its data was put aside. Another run may have made it a master again meanwhile.
-# Needs: network/policies/rules hosts/preparation/state restore restore-paths step-lock wipe
+# Needs: network/policies/rules nodes/preparation/state restore restore-paths step-lock wipe
 one_at_a_time
 if [ "$1" = aside ]; then
   [ ! -e /var/lib/etcd/member ] || fail host-changed-during-run "another run has put etcd data on this host; nothing was reset" 75

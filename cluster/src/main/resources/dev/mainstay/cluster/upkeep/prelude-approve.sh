@@ -1,5 +1,5 @@
 # The part of automatic renewal that masters do for all kubelets. Every master does it, because the steps are idempotent.
-# Needs: certificates/recovery-token certificates/reported clients node-names upkeep/requests
+# Needs: certificates/recovery-token certificates/reported clients node-names
 recovery_group=system:bootstrappers:mainstay:recovery
 call_api() { kubectl_here --request-timeout 20s "$@"; }
 # Prints "NAME MACHINE-ID" for each Node whose kubelet has not renewed its lease for a minute.
@@ -29,36 +29,59 @@ publish_recovery_tokens() {
     done
   } | call_api apply --server-side --force-conflicts --field-manager mainstay -f - > /dev/null
 }
+# Nodes write CSRs, so whatever parses one must not be able to read this master's keys.
+unprivileged() { env -i "$(command -v chroot)" --userspec=65534:65534 --groups=65534 / "$@"; }
+# Approves the CSR $1 of the node $2, unless there is the objection $3.
+decide() {
+  if [ -n "$3" ]; then
+    echo "The CSR $1 of $2 was not approved, because $3."
+  else
+    call_api certificate approve "$1" > /dev/null && echo "Approved the CSR $1 of $2."
+  fi
+}
+# Prints the input of the class ReviewRequests. $@: the pod and Service networks.
+print_requests() {
+  echo "requests $(call_api get --raw /apis/certificates.k8s.io/v1/certificatesigningrequests)"
+  cluster_nodes | awk '{print "node", $2, $1}'
+  # The configuration of the local proxy lists the API servers of the other masters.
+  { own_name; sed -n 's/.*@\([^ ]*\):6443.*/\1/p' /etc/mainstay/haproxy.cfg 2> /dev/null || true; } | sed 's/^/master /'
+  printf 'network %s\n' "$@"
+  # Only clusters with a cloud provider have this file.
+  [ ! -e /etc/mainstay/node-ip.sh ] || echo cloud yes
+  { base64 -w0 /etc/kubernetes/pki/apiserver.crt; echo; reported_addresses; } | sed 's/^/reported /'
+}
+# $1: the pending requests, as approve_requests lists them. The other arguments are those of print_requests.
+review_serving_requests() {
+  local input verdicts name node objection programs=/usr/local/lib/mainstay
+  if [ ! -x $programs/java/bin/java ]; then
+    grep -qs '^serverTLSBootstrap: true' /var/lib/kubelet/config.yaml || return 0
+    die "this master cannot review the requests for serving certificates, because its Java runtime is missing"
+  fi
+  input=$(print_requests "${@:2}")
+  verdicts=$(unprivileged $programs/java/bin/java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xmx256m \
+    -cp "$programs/controller/lib/*" dev.mainstay.controller.requests.ReviewRequests <<< "$input")
+  [ -z "$verdicts" ] || while read -r name node objection; do
+    # Whatever the reviewer prints, it can approve only a node's request for a serving certificate.
+    [[ ! $'\n'$1$'\n' =~ $'\nkubernetes.io/kubelet-serving '[^\ ]*" \"system:node:$node\" \"$name\""$'\n' ]] || decide "$name" "$node" "$objection"
+  done <<< "$verdicts"
+}
 # Approves the genuine pending CSRs of kubelets. $1: the output of silent_nodes. $2...: the pod and Service networks.
 approve_requests() {
-  local silent=$1 pending name signer user request node machine token objection reported='' file=/run/mainstay/renewal-request.pem
+  local pending name signer user request node machine token subject
   local -A node_of_token=()
-  shift
   # Quoting keeps a user name on its line.
   pending=$(call_api get csr -o go-template='{{range .items}}{{if not .status.conditions}}{{printf "%s %s %q %q\n" .spec.signerName .spec.request .spec.username .metadata.name}}{{end}}{{end}}') || return 1
   [ -n "$pending" ] || return 0
   while read -r node machine; do
     [ -z "$node" ] || { token=$(recovery_token "$node" "$machine"); node_of_token[${token%.*}]=$node; }
-  done <<< "$silent"
+  done <<< "$1"
+  # A request for a client certificate has only a subject, so this recovery also works on a master without Java.
   while read -r signer request user name; do
-    [[ $name =~ ^\"([A-Za-z0-9][A-Za-z0-9._-]*)\"$ ]] || continue
-    name=${BASH_REMATCH[1]}
-    base64 -d <<< "$request" > $file
-    if [ "$signer" = kubernetes.io/kubelet-serving ] && [[ $user =~ ^\"system:node:([a-z0-9.-]+)\"$ ]]; then
-      node=${BASH_REMATCH[1]}
-      [ -n "$reported" ] || reported=$(reported_addresses)
-      objection=$(serving_objection $file "$node" "$reported" "$@")
-    elif [ "$signer" = kubernetes.io/kube-apiserver-client-kubelet ] && [[ $user =~ ^\"system:bootstrap:([a-z0-9]{6})\"$ ]]; then
-      node=${node_of_token[${BASH_REMATCH[1]}]:-}
-      [ -n "$node" ] || continue
-      objection=$(has_subject_of_node $file "$node" || echo "it has the wrong subject")
-    else
-      continue
-    fi
-    if [ -n "$objection" ]; then
-      echo "The CSR $name of $node was not approved, because $objection."
-    else
-      call_api certificate approve "$name" > /dev/null && echo "Approved the CSR $name of $node."
-    fi
+    [[ $signer = kubernetes.io/kube-apiserver-client-kubelet && "$user $name" =~ ^\"system:bootstrap:([a-z0-9]{6})\"\ \"([A-Za-z0-9][A-Za-z0-9._-]*)\"$ ]] || continue
+    node=${node_of_token[${BASH_REMATCH[1]}]:-} name=${BASH_REMATCH[2]}
+    [ -n "$node" ] || continue
+    subject=$(base64 -d <<< "$request" | unprivileged "$(command -v openssl)" req -config /dev/null -noout -subject -nameopt RFC2253 2> /dev/null) || true
+    decide "$name" "$node" "$([ "$subject" = "subject=CN=system:node:$node,O=system:nodes" ] || echo "it has the wrong subject")"
   done <<< "$pending"
+  [[ ! $'\n'$pending =~ $'\nkubernetes.io/kubelet-serving'\ [^\ ]*\ \"system:node: ]] || review_serving_requests "$pending" "${@:2}"
 }

@@ -1,18 +1,18 @@
 package dev.mainstay.cluster.causes;
 
-import static dev.mainstay.cluster.checks.cluster.StatusError.COMPONENT_UNHEALTHY;
+import static dev.mainstay.cluster.health.StatusError.COMPONENT_UNHEALTHY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
-import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
+import dev.mainstay.cluster.facts.HostError;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.HostError;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.network.wireguard.WireGuardError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.QueryError;

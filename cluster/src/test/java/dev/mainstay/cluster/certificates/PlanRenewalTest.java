@@ -7,6 +7,7 @@ import dev.mainstay.cluster.certificates.PlanRenewal.Extent;
 import dev.mainstay.cluster.certificates.PlanRenewal.Renewal;
 import dev.mainstay.cluster.fixture.FakeCertificates;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.engine.Plan;
@@ -96,7 +97,7 @@ final class PlanRenewalTest {
   @Test
   void theApiserversCertificateIsMadeAnewForNamesThatItLacks() {
     ClusterSpec named =
-        new ClusterSpec(
+        Samples.clusterSpec(
             SPEC.name(),
             SPEC.domain(),
             SPEC.kubernetes(),
@@ -106,7 +107,8 @@ final class PlanRenewalTest {
             new CertificateSpec(
                 SPEC.certificates().validity(),
                 SPEC.certificates().caValidity(),
-                List.of("k8s.example.com")));
+                List.of("k8s.example.com"),
+                CertificateSpec.Renewal.AUTOMATIC));
     Renewal renewal = PlanRenewal.ofDue(named, seen, FakeCertificates.NOW);
     assertThat(ids(renewal))
         .containsExactly("certificates/renew/m1", "certificates/renew/m2", "certificates/renew/m3");

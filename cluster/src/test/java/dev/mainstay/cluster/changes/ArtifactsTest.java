@@ -11,6 +11,7 @@ import dev.mainstay.bundle.addons.CachedAddons;
 import dev.mainstay.bundle.tools.ControllerProgram;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.pipeline.ClusterState;
+import dev.mainstay.cluster.pipeline.Scope;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
@@ -49,10 +50,10 @@ final class ArtifactsTest {
         Fixture.spec(3, 0).with(FailoverKeys.FAILOVER, FailoverSpec.DEFAULT.fastByDefault());
     ClusterState cluster = new ClusterState(spec, spec, Fixture.facts(List.of(), Optional.empty()));
 
-    assertThatThrownBy(() -> Artifacts.resolve(cluster, source, PlanChanges.Wishes.NONE))
+    assertThatThrownBy(() -> Artifacts.resolve(cluster, source, Scope.EVERYTHING))
         .isInstanceOf(BundleException.class);
     Artifacts repair =
-        Artifacts.resolve(cluster, source, PlanChanges.Wishes.NONE.inspectingAddons(false));
+        Artifacts.resolve(cluster, source, Scope.EVERYTHING.without(Scope.Work.ADDONS));
     assertThat(repair.all().addonArtifacts())
         .map(Artifact::name)
         .containsExactly(ControllerProgram.NAME);

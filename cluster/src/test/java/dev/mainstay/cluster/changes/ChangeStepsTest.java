@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.delivery.DeliveryAction;
 import dev.mainstay.cluster.hosts.files.ConfigureHost;
 import dev.mainstay.cluster.hosts.files.HostDrift;
@@ -302,7 +302,7 @@ final class ChangeStepsTest {
     Files.createDirectories(folder.resolve("binary"));
     Files.writeString(folder.resolve("binary/kubeadm"), "the bytes");
     hosts.answer("hosts/delivery/received", new Output(0, "b".repeat(64) + "\n", ""));
-    run(new DeliveryAction.Deliver(node("m2"), artifacts, false, 1, Map.of()));
+    run(new DeliveryAction.Deliver(node("m2"), artifacts, false, 1, Map.of(), false));
     assertThat(hosts.ran.getLast().stdin())
         .isEqualTo(
             "have %s 1500000 archive host-tools /usr/local/lib/tools\nsend %s 1500000 binary kubeadm /usr/local/bin/kubeadm\n\nplain 9\nthe bytes"
@@ -323,7 +323,7 @@ final class ChangeStepsTest {
     hosts.answer("observe/observe", new Output(0, "", ""));
     assertThatThrownBy(() ->
             new PlanChanges(hosts, CLOCK, () -> Fixture.FRESH_ID, Map.of())
-                .plan(SPEC, NO_BUNDLE, PlanChanges.Wishes.NONE))
+                .plan(SPEC, NO_BUNDLE, ApplyContext.PLAIN))
         .isInstanceOf(Failure.Unreachable.class)
         .hasMessageContaining("w1 is off");
   }
@@ -335,7 +335,7 @@ final class ChangeStepsTest {
         new Failure.Unreachable(FakeError.HOST_DOWN, "m1: another machine answers", "", false));
     assertThatThrownBy(() ->
             new PlanChanges(hosts, CLOCK, () -> Fixture.FRESH_ID, Map.of())
-                .plan(SPEC, NO_BUNDLE, PlanChanges.Wishes.NONE))
+                .plan(SPEC, NO_BUNDLE, ApplyContext.PLAIN))
         .isInstanceOf(Failure.Unreachable.class)
         .hasMessageContaining("another machine");
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.gate.Consent;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.engine.Plan;
@@ -11,7 +12,6 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,17 +39,21 @@ final class ConfirmRoleChangeTest {
                     Set.of())));
     Changes changes =
         new Changes(
-            spec, facts, Fixture.bundle(directory), List.of(), new Plan<>(List.of()), List.of());
-    PlanChanges.Wishes named = new PlanChanges.Wishes(Set.of(node.name()), Duration.ZERO, Set.of());
+            spec,
+            facts,
+            Fixture.bundle(directory),
+            List.of(),
+            new Plan<>(List.of()),
+            List.of(),
+            Optional.empty(),
+            List.of());
+    RunOptions named = RunOptions.NONE.replacing(Set.of(node.name()));
 
-    assertThatThrownBy(
-            () -> ApplyChanges.refuseUnnamedRoleChanges(changes, ApplyChanges.Request.PLAIN))
+    assertThatThrownBy(() -> new RequireConsent(changes, ApplyContext.PLAIN).forAll())
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refused -> assertThat(refused.advice()).contains("apply --replace w1 --yes"));
-    ApplyChanges.refuseUnnamedRoleChanges(
-        changes, new ApplyChanges.Request(named, Set.of(), false, List.of()));
-    ApplyChanges.refuseUnnamedRoleChanges(
-        changes, new ApplyChanges.Request(PlanChanges.Wishes.NONE, Set.of(), true, List.of()));
+    new RequireConsent(changes, ApplyContext.of(named, Consent.Level.NONE)).forAll();
+    new RequireConsent(changes, ApplyContext.of(RunOptions.NONE, Consent.Level.REVIEWED)).forAll();
   }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.causes.Causes;
 import dev.mainstay.cluster.causes.Outage;
-import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.failover.FailoverError;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.logs.Component;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.ShowStatus;

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.mainstay.cluster.causes.Causes;
 import dev.mainstay.cluster.checks.pods.OutcomeError;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.status.ClusterStatus;
@@ -28,7 +29,10 @@ final class LastingProblemsTest {
             ClusterStatus.State.DEGRADED,
             new ClusterStatus.Etcd(1, 1, "m1", 0),
             List.of(),
-            List.of(Problem.error(OutcomeError.SYSTEM_POD_FAILING, "coredns", error, "")));
+            List.of(Problem.error(OutcomeError.SYSTEM_POD_FAILING, "coredns", error, "")),
+            List.of(),
+            List.of(),
+            Causes.NONE);
     assertThat(
             catchThrowable(() -> LastingProblems.refuseToWait(status, Instant.EPOCH))
                 instanceof Failure.Failed)

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.preparation.PrepareHost;
+import dev.mainstay.cluster.nodes.preparation.PrepareHost;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;

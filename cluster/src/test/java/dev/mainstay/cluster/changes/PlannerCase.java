@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
@@ -62,7 +62,14 @@ abstract class PlannerCase {
 
   Changes changes(Plan<Action> plan) {
     return new Changes(
-        SPEC, Fixture.facts(List.of(), Optional.empty()), bundle, List.of(), plan, List.of());
+        SPEC,
+        Fixture.facts(List.of(), Optional.empty()),
+        bundle,
+        List.of(),
+        plan,
+        List.of(),
+        Optional.empty(),
+        List.of());
   }
 
   static boolean has(Plan<Action> plan, String id) {

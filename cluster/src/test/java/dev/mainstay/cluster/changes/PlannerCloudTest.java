@@ -7,15 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.KubeletSettings;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.KubeletSettings;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Samples;
+import dev.mainstay.cluster.health.cloud.CloudNodes;
 import dev.mainstay.cluster.network.dns.ConfigureDns;
-import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
 import dev.mainstay.cluster.nodes.labels.ChangeLabels;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
@@ -89,7 +90,8 @@ final class PlannerCloudTest {
         new NodeMarks(Map.of(), Map.of(), Optional.of(List.of(taints))),
         List.of(),
         false,
-        providerId);
+        providerId,
+        "");
   }
 
   /**
@@ -107,12 +109,13 @@ final class PlannerCloudTest {
     ClusterApi api = Fixture.api(spec, bundle);
     List<Workload> workloads =
         List.of(
-            new Workload("Deployment", "coredns", 2, CloudNodes.isUninitialized(master) ? 0 : 2),
-            new Workload("DaemonSet", "kube-proxy", 2, 2));
+            Samples.workload(
+                "Deployment", "coredns", 2, CloudNodes.isUninitialized(master) ? 0 : 2),
+            Samples.workload("DaemonSet", "kube-proxy", 2, 2));
     return Fixture.facts(
         hosts,
         Optional.of(
-            new ClusterApi(
+            Samples.clusterApi(
                 List.of(master, worker),
                 workloads,
                 api.members(),

@@ -6,22 +6,21 @@ import static dev.mainstay.cluster.fixture.Plans.waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.LiveSnapshot;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.ClusterIds;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.NodeRuntime;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Reports;
 import dev.mainstay.cluster.nodes.repair.LostFiles;
 import dev.mainstay.cluster.nodes.repair.NodeRepairError;
 import dev.mainstay.cluster.objects.ObjectHealth;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
@@ -70,7 +69,7 @@ final class PlannerDamageTest extends PlannerCase {
   }
 
   private void report(String host, String lines) {
-    named(host).runtime = NodeRuntime.parse(KeyedLines.parse(lines), Map.of());
+    named(host).runtime = Reports.runtime(lines);
   }
 
   @Test
@@ -146,10 +145,10 @@ final class PlannerDamageTest extends PlannerCase {
   void theDnsAddressIsRepairedOnlyIfAllKubeletsUseTheUsualOne() {
     live.edit(
         "services/kube-dns", service -> service.withObject("/spec").put("clusterIP", "10.96.7.7"));
-    hosts.keySet().forEach(host -> report(host, "cluster-dns 10.96.0.10\n"));
+    hosts.keySet().forEach(host -> report(host, Reports.clusterDns("10.96.0.10")));
     assertThat(step(plan(), "cluster/objects/coredns").what())
         .contains("10.96.7.7 instead of 10.96.0.10");
-    report("w1", "cluster-dns 10.96.7.7\n");
+    report("w1", Reports.clusterDns("10.96.7.7"));
     assertThat(ids(plan())).isEmpty();
   }
 
@@ -170,7 +169,10 @@ final class PlannerDamageTest extends PlannerCase {
                             node.flannelIp(),
                             false,
                             new NodeMarks(labels, Map.of(), Optional.empty()),
-                            List.of(podRange)))
+                            List.of(podRange),
+                            false,
+                            "",
+                            ""))
                 .toList());
     report("m3", "pod-gateway 10.244.2.1/24\n");
   }

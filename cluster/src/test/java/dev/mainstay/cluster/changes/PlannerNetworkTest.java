@@ -9,14 +9,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
-import dev.mainstay.cluster.checks.cluster.MissingNetwork;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.NodeRuntime;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Reports;
+import dev.mainstay.cluster.fixture.Samples;
+import dev.mainstay.cluster.health.MissingNetwork;
 import dev.mainstay.cluster.hosts.preflight.CheckDirectRoutes;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.network.dns.ConfigureDns;
@@ -110,7 +111,7 @@ final class PlannerNetworkTest {
       FakeHost host = new FakeHost(node).at(Stage.PROVISIONED, spec, bundle);
       bundle.addonArtifacts().forEach(image -> host.artifacts.add(image.sha256()));
       if (List.of(marked).contains(node.name().value())) {
-        host.runtime = NodeRuntime.parse(Map.of("policy-rules", List.of("1")), Map.of());
+        host.runtime = Reports.runtime(Map.of("policy-rules", List.of("1")), Map.of());
       }
       hosts.add(host.facts());
     }
@@ -122,7 +123,7 @@ final class PlannerNetworkTest {
    */
   private ClusterApi api(String lines, Workload... workloads) {
     ClusterApi api = Fixture.api(spec(lines), bundle);
-    return new ClusterApi(
+    return Samples.clusterApi(
         api.nodes(),
         List.of(workloads),
         api.members(),
@@ -132,7 +133,7 @@ final class PlannerNetworkTest {
   }
 
   private static Workload coreDns(int wanted, int ready) {
-    return new Workload("Deployment", "coredns", wanted, ready);
+    return Samples.workload("Deployment", "coredns", wanted, ready);
   }
 
   private static Workload daemonSet(String name, String digest) {

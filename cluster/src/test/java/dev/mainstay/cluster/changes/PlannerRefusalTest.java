@@ -4,12 +4,13 @@ import static dev.mainstay.cluster.fixture.Plans.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.kubeadm.StaticPodTest;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -43,7 +44,7 @@ final class PlannerRefusalTest extends PlannerCase {
     ClusterApi api = Fixture.api(SPEC, bundle);
     ClusterApi recovered = Fixture.withMembers(api, api.members().subList(0, 1));
     ClusterApi old =
-        new ClusterApi(
+        Samples.clusterApi(
             api.nodes(),
             api.workloads(),
             api.members(),
@@ -100,11 +101,11 @@ final class PlannerRefusalTest extends PlannerCase {
   void refusesANodeThatIsNotMainstays() {
     ClusterApi api = Fixture.api(SPEC, bundle);
     List<ClusterApi.KubeNode> nodes = new ArrayList<>(api.nodes());
-    nodes.add(new ClusterApi.KubeNode("gpu-1", true, "v1.36.3", "10.77.0.99", "", "", false));
+    nodes.add(Samples.kubeNode("gpu-1", true, "v1.36.3", "10.77.0.99", "", "", false));
     refuses(
         "gpu-1 is a node that Mainstay did not create",
         Optional.of(
-            new ClusterApi(
+            Samples.clusterApi(
                 nodes,
                 api.workloads(),
                 api.members(),
@@ -117,7 +118,7 @@ final class PlannerRefusalTest extends PlannerCase {
   @Test
   void refusesAnotherDomainAlsoOfAClusterThatIsSilent() {
     ClusterSpec spec =
-        new ClusterSpec(
+        Samples.clusterSpec(
             SPEC.name(),
             new Domain("k8s.internal"),
             SPEC.kubernetes(),
@@ -138,12 +139,12 @@ final class PlannerRefusalTest extends PlannerCase {
   @Test
   void refusesWhatCountsOnlyWhenAClusterIsMade() {
     ClusterSpec network =
-        new ClusterSpec(
+        Samples.clusterSpec(
             SPEC.name(),
             SPEC.domain(),
             SPEC.kubernetes(),
             SPEC.nodes(),
-            new NetworkSpec(
+            Samples.networkSpec(
                 Networks.parse("10.100.0.0/16").orElseThrow(),
                 SPEC.network().services(),
                 NetworkSpec.Plugin.NONE,
@@ -220,6 +221,10 @@ final class PlannerRefusalTest extends PlannerCase {
             Map.of(flag, value),
             file.isEmpty() ? Map.of() : Map.of(flag, file),
             Map.of(),
-            ComponentSettings.ContainerdSettings.NONE));
+            ComponentSettings.ContainerdSettings.NONE,
+            Map.of(),
+            Map.of(),
+            List.of(),
+            Map.of()));
   }
 }

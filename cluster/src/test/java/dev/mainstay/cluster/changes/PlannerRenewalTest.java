@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.certificates.PlanRenewal;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeCertificates;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import java.nio.file.Path;

@@ -5,17 +5,17 @@ import static dev.mainstay.cluster.fixture.Plans.step;
 import static dev.mainstay.cluster.fixture.Plans.waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.RoundTrips;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.HostSettings;
-import dev.mainstay.cluster.hosts.RoundTrips;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.hosts.files.ConfigureHost;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
@@ -162,13 +162,13 @@ final class PlannerRepairTest extends PlannerCase {
   void theDnsOfAClusterWithoutItsNetworkIsLookedAfterOnceThatIsThere() {
     ClusterApi api = Fixture.api(SPEC, bundle);
     ClusterApi waiting =
-        new ClusterApi(
+        Samples.clusterApi(
             api.nodes(),
             api.workloads(),
             api.members(),
             api.endpoints(),
             "",
-            new ClusterApi.Dns(api.dns().corefile(), List.of(), Set.of()));
+            Samples.dns(api.dns().corefile(), List.of(), Set.of()));
     Plan<Action> plan = plan(SPEC, Optional.of(waiting), allFinished());
     assertThat(step(plan, "cluster/addons/dns-spread").after())
         .containsExactly("cluster/addons/network");
@@ -203,7 +203,7 @@ final class PlannerRepairTest extends PlannerCase {
   void aKernelThatOthersSetOtherwiseIsRepaired() {
     FakeHost m1 = host("m1", Stage.PROVISIONED);
     m1.settings =
-        new HostSettings(
+        Samples.hostSettings(
             "/etc/resolv.conf",
             Optional.empty(),
             true,
@@ -218,7 +218,7 @@ final class PlannerRepairTest extends PlannerCase {
   void aHostsFileThatTheProxyMayNotReadIsRepaired() {
     FakeHost m1 = host("m1", Stage.PROVISIONED);
     m1.settings =
-        new HostSettings(
+        Samples.hostSettings(
             "/etc/resolv.conf", Optional.empty(), false, Map.of(), List.of(), List.of());
     assertThat(change(m1).steps().getFirst().what())
         .isEqualTo("repair Mainstay's block in /etc/hosts");
@@ -285,8 +285,7 @@ final class PlannerRepairTest extends PlannerCase {
             new ComponentSettings(
                 Map.of(),
                 Map.of(),
-                new ComponentSettings.ContainerdSettings(
-                    Map.of("docker.io", List.of("https://mirror")))));
+                Samples.containerdSettings(Map.of("docker.io", List.of("https://mirror")))));
     ClusterSpec plain = Fixture.spec(1, 0);
     Plan<Action> plan =
         plan(
@@ -301,8 +300,7 @@ final class PlannerRepairTest extends PlannerCase {
     ClusterApi well = Fixture.api(SPEC, bundle);
     List<ClusterApi.KubeNode> nodes = new ArrayList<>(well.nodes());
     nodes.set(
-        0,
-        new ClusterApi.KubeNode("m1.demo.internal", false, "v1.36.3", "10.77.0.11", "", "", false));
+        0, Samples.kubeNode("m1.demo.internal", false, "v1.36.3", "10.77.0.11", "", "", false));
     return Fixture.withNodes(well, nodes);
   }
 
@@ -338,7 +336,7 @@ final class PlannerRepairTest extends PlannerCase {
   void aNodeThatTheClusterHasForgottenRegistersAgain() {
     ClusterApi well = Fixture.api(SPEC, bundle);
     ClusterApi api =
-        new ClusterApi(
+        Samples.clusterApi(
             well.nodes().stream().filter(node -> !node.name().startsWith("w2.")).toList(),
             well.workloads(),
             well.members(),
@@ -365,13 +363,13 @@ final class PlannerRepairTest extends PlannerCase {
 
   /** {@code api} whose CoreDNS has this configuration. */
   private static ClusterApi withCorefile(ClusterApi api, String corefile) {
-    return new ClusterApi(
+    return Samples.clusterApi(
         api.nodes(),
         api.workloads(),
         api.members(),
         api.endpoints(),
         api.description(),
-        new ClusterApi.Dns(corefile, api.dns().nodes(), api.dns().candidates()));
+        Samples.dns(corefile, api.dns().nodes(), api.dns().candidates()));
   }
 
   @Test

@@ -7,20 +7,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.hosts.delivery.DeliveryAction;
 import dev.mainstay.cluster.hosts.files.ConfigureHost;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.nodes.join.JoinAction;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
+import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
@@ -124,7 +125,8 @@ final class PlannerTest extends PlannerCase {
             List.of(Fixture.node("m1", Role.MASTER, "10.77.0.11")), ComponentSettings.NONE);
     ClusterApi api = Fixture.api(one, bundle);
     ClusterApi blank =
-        new ClusterApi(api.nodes(), api.workloads(), api.members(), api.endpoints(), "", api.dns());
+        Samples.clusterApi(
+            api.nodes(), api.workloads(), api.members(), api.endpoints(), "", api.dns());
     FakeHost m1 = host("m1", Stage.PROVISIONED);
     Plan<Action> plan = plan(SPEC, Optional.of(blank), m1, host("m2"), host("m3"));
     assertThat(step(plan, "cluster/addons/making").after()).isEmpty();

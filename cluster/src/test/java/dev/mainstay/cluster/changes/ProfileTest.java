@@ -2,16 +2,16 @@ package dev.mainstay.cluster.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.KubeletDefaults;
+import dev.mainstay.cluster.facts.KubeletSettings;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.ClusterIds;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.KubeletDefaults;
-import dev.mainstay.cluster.hosts.KubeletSettings;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.NodeRuntime;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Reports;
 import dev.mainstay.cluster.nodes.reconfigure.PlanPermissions;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -152,11 +152,11 @@ final class ProfileTest extends PlannerCase {
   void permissionsAreSetAfterAJoinAndWhereTheyDiffer() {
     FakeHost[] hosts = allFinished();
     hosts[0].runtime =
-        NodeRuntime.parse(Map.of("permissions", List.of("700 root:root /var/lib/etcd")), Map.of());
+        Reports.runtime("restricted /var/lib/etcd\nstat 700 root:root 0 0 0 /var/lib/etcd");
     hosts[1].runtime =
-        NodeRuntime.parse(Map.of("permissions", List.of("700 etcd:etcd /var/lib/etcd")), Map.of());
+        Reports.runtime("restricted /var/lib/etcd\nstat 700 etcd:etcd 0 0 0 /var/lib/etcd");
     hosts[3].runtime =
-        NodeRuntime.parse(Map.of("permissions", List.of("755 root:root /var/lib/etcd")), Map.of());
+        Reports.runtime("restricted /var/lib/etcd\nstat 755 root:root 0 0 0 /var/lib/etcd");
     hosts[4] = host("w2");
     Plan<Action> plan = plan(CIS, Optional.of(Fixture.api(CIS, bundle)), hosts);
     assertThat(Plans.ids(plan))

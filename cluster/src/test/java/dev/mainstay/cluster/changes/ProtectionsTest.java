@@ -6,18 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.addons.Pack;
 import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.api.ApiResponses;
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostService;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.ClusterIds;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostService;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.NodeRuntime;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Reports;
+import dev.mainstay.cluster.fixture.Samples;
+import dev.mainstay.cluster.gate.Consent;
+import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.cluster.network.policies.PolicyHealth;
-import dev.mainstay.cluster.nodes.gate.Loss;
 import dev.mainstay.cluster.objects.AdminAccess;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -97,7 +100,7 @@ final class ProtectionsTest {
     return Fixture.facts(
         hosts,
         Optional.of(
-            new ClusterApi(
+            Samples.clusterApi(
                 api.nodes(),
                 api.workloads(),
                 api.members(),
@@ -113,7 +116,7 @@ final class ProtectionsTest {
   private static Consumer<FakeHost> encrypting(String path, String providers) {
     return host ->
         host.runtime =
-            NodeRuntime.parse(
+            Reports.runtime(
                 Map.of(
                     "encryption-providers", providers.isEmpty() ? List.of() : List.of(providers)),
                 Map.of("kube-apiserver", FLAG + path + "\n"));
@@ -260,6 +263,9 @@ final class ProtectionsTest {
     assertThat(dropped("addons: {ingress: {}}", cluster(NEW, https)))
         .containsExactly("addons.ingress.https");
     assertThat(dropped(https, cluster(NEW, https))).isEmpty();
+    String two = https.replace("[example.org]", "[example.org, shop.example.org]");
+    assertThat(dropped(https, cluster(NEW, two))).containsExactly("addons.ingress.https");
+    assertThat(dropped(two, cluster(NEW, https))).isEmpty();
     assertThat(dropped("", cluster(NEW, https))).isEmpty();
     ClusterSpec ofAutopilot = file("addons: {ingress: {}}").with(EffectiveSpec.AS_APPLIED, true);
     assertThat(dropped(ofAutopilot, cluster(NEW, https))).isEmpty();
@@ -290,8 +296,7 @@ final class ProtectionsTest {
                       + FLAG
                       + "/etc/own.yaml\n";
               host.manifests.put("kube-apiserver", manifest);
-              host.runtime =
-                  NodeRuntime.parse(Map.of("policy-rules", List.of("1")), host.manifests);
+              host.runtime = Reports.runtime(Map.of("policy-rules", List.of("1")), host.manifests);
               host.files.put(HostService.FIREWALL.unitFile(), "digest");
             });
     for (ClusterFacts facts : List.of(restored, withoutApi(restored))) {
@@ -305,13 +310,13 @@ final class ProtectionsTest {
     PlanInput input = Plans.input(file(""), cluster(ADOPTED, "network: {policies: true}"), bundle);
     Changes changes =
         Changes.of(input, new Plan<>(List.of(AdminAccess.repair())), List.of())
-            .withLosses(new FakeHosts());
+            .withLosses(new FakeHosts(), ApplyContext.PLAIN);
 
     String danger = changes.danger().orElseThrow();
     assertThat(danger).startsWith("This protection is lost: the enforcement of NetworkPolicies");
     List<String> names = Loss.names(danger, changes.warnings());
     assertThat(names).containsExactly("kubeadm:cluster-admins", "network.policies");
-    assertThatThrownBy(() -> ApplyChanges.refuseUnconfirmed(changes, ApplyChanges.Request.PLAIN))
+    assertThatThrownBy(() -> new RequireConsent(changes, ApplyContext.PLAIN).forAll())
         .isInstanceOfSatisfying(
             Failure.Refused.class,
             refusal ->
@@ -319,10 +324,9 @@ final class ProtectionsTest {
                     .contains(
                         "apply --accept-loss kubeadm:cluster-admins --accept-loss network.policies"
                             + " --yes"));
-    ApplyChanges.refuseUnconfirmed(
-        changes,
-        new ApplyChanges.Request(
-            PlanChanges.Wishes.NONE.acceptingLosses(names), Set.of(), false, List.of()));
+    new RequireConsent(
+            changes, ApplyContext.of(RunOptions.NONE.acceptingLosses(names), Consent.Level.NONE))
+        .forAll();
   }
 
   @Test
@@ -348,7 +352,8 @@ final class ProtectionsTest {
                     Map.of(),
                     true,
                     Map.of(),
-                    api.recorded())));
+                    api.recorded(),
+                    ApiResponses.NONE)));
 
     assertThat(PolicyHealth.problems(EffectiveSpec.of(file(""), facts), facts))
         .singleElement()

@@ -6,12 +6,12 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.certificates.CertificateAction;
 import dev.mainstay.cluster.changes.ProveCertificates.Fingerprint;
 import dev.mainstay.cluster.changes.ProveCertificates.Proof;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.nodes.join.JoinAction;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
@@ -109,6 +109,8 @@ final class ProveCertificatesTest {
             bundle,
             List.of(),
             new Plan<>(List.of(new Phase<>("certificates/renew", "renew", steps))),
+            List.of(),
+            Optional.empty(),
             List.of());
     return new ProveCertificates(hosts).prove(changes).orElseThrow();
   }

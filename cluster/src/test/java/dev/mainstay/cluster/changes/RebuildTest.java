@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.etcd.ClusterBackups;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.gate.VolumeHandling;
 import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.nodes.join.JoinAction;
 import dev.mainstay.cluster.nodes.join.Rebuild;
@@ -58,7 +59,14 @@ final class RebuildTest extends PlannerCase {
     Plan<Action> plan =
         Planner.plan(
             Plans.input(SPEC, Rebuild.founderOf(SPEC, seen), bundle)
-                .with(new NodeRequests(Duration.ZERO, Set.of(), Set.of(), Optional.of(rebuild))));
+                .with(
+                    new NodeRequests(
+                        Duration.ZERO,
+                        Set.of(),
+                        Set.of(),
+                        Optional.of(rebuild),
+                        VolumeHandling.DEFAULT,
+                        List.of())));
     assertThat(changes(plan).only(List.of("hosts", "masters/init")).plan().steps())
         .extracting(step -> step.id())
         .containsExactly(
@@ -121,7 +129,7 @@ final class RebuildTest extends PlannerCase {
     FakeHost worker = host("w1", Stage.PROVISIONED);
     worker.identity =
         worker.identity.map(its ->
-            new dev.mainstay.cluster.hosts.NodeIdentity(
+            new dev.mainstay.cluster.facts.NodeIdentity(
                 Fixture.FRESH_ID, its.cluster(), its.node(), its.role(), its.machineId()));
     refuses(
         "w1 belongs to a different cluster",

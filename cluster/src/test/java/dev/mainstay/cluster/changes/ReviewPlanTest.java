@@ -1,16 +1,16 @@
 package dev.mainstay.cluster.changes;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.facts.NodeRuntime;
+import dev.mainstay.cluster.facts.StaticPodState;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.NodeRuntime;
-import dev.mainstay.cluster.hosts.StaticPodState;
 import dev.mainstay.cluster.hosts.delivery.PlanMissingImages;
-import dev.mainstay.cluster.observe.ClusterAnswersTest;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
@@ -23,6 +23,7 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Output;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,12 +101,14 @@ final class ReviewPlanTest extends PlannerCase {
   void aCopyOfAManifestStopsOnlyAPlanThatReplacesItsPod() throws Exception {
     List<StaticPodState.Duplicate> copy =
         List.of(new StaticPodState.Duplicate("copy.bak", "kube-scheduler.yaml", "kube-scheduler"));
-    hosts[0].runtime = runtime(new StaticPodState(copy, List.of()), Set.of());
+    hosts[0].runtime = runtime(new StaticPodState(copy, List.of(), List.of()), Set.of());
     assertThat(review()).isEmpty();
     hosts[0].runtime =
         runtime(
             new StaticPodState(
-                copy, List.of(new StaticPodState.Stale("kube-scheduler", "runs old flags"))),
+                copy,
+                List.of(new StaticPodState.Stale("kube-scheduler", "runs old flags")),
+                List.of()),
             Set.of());
     assertThatThrownBy(this::review)
         .isInstanceOf(Failure.Refused.class)
@@ -139,7 +142,15 @@ final class ReviewPlanTest extends PlannerCase {
   @Test
   void aPlanMadeWithoutTheApiIsPartialUnlessTheClusterIsNew() {
     Changes blind =
-        new Changes(SPEC, facts(Optional.empty()), bundle, List.of(), found(hosts), List.of());
+        new Changes(
+            SPEC,
+            facts(Optional.empty()),
+            bundle,
+            List.of(),
+            found(hosts),
+            List.of(),
+            Optional.empty(),
+            List.of());
     assertThat(blind.isPartial()).isTrue();
     assertThat(blind.warnings().toString()).contains("may be incomplete");
     assertThat(changes(found(hosts)).isPartial()).isFalse();
@@ -151,7 +162,11 @@ final class ReviewPlanTest extends PlannerCase {
     remote.answer(
         "nodes/settings/edits",
         new Output(
-            0, ClusterAnswersTest.line("live", "{\"items\": [{\"kind\": \"Deployment\"}]}"), ""));
+            0,
+            "live "
+                + Base64.getEncoder()
+                    .encodeToString("{\"items\": [{\"kind\": \"Deployment\"}]}".getBytes(UTF_8)),
+            ""));
     assertThatThrownBy(this::review).hasMessageContaining("is not kubeadm's");
   }
 
@@ -160,7 +175,14 @@ final class ReviewPlanTest extends PlannerCase {
     ClusterApi api = Fixture.api(SPEC, bundle);
     Changes changes =
         new Changes(
-            SPEC, facts(Optional.of(api)), bundle, List.of(), new Plan<>(List.of()), List.of());
+            SPEC,
+            facts(Optional.of(api)),
+            bundle,
+            List.of(),
+            new Plan<>(List.of()),
+            List.of(),
+            Optional.empty(),
+            List.of());
     assertThat(changes.contents()).doesNotContain(api.description());
     assertThat(changes.replacedDigest(SPEC)).isEmpty();
     assertThat(changes.replacedDigest(Fixture.spec(5, 4))).isNotEmpty();

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.NodeRuntime;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Reports;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
@@ -18,6 +18,7 @@ import dev.mainstay.model.components.ApiServerFlags;
 import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.ssh.Output;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,11 @@ final class EncryptionGuardTest {
             Map.of(EncryptionFile.FLAG, OWN_FILE),
             Map.of(EncryptionFile.FLAG, configuration),
             Map.of(),
-            ComponentSettings.ContainerdSettings.NONE));
+            ComponentSettings.ContainerdSettings.NONE,
+            Map.of(),
+            Map.of(),
+            List.of(),
+            Map.of()));
   }
 
   private ClusterFacts mastersWithOwnFile(int reachable) {
@@ -58,7 +63,7 @@ final class EncryptionGuardTest {
             .map(master -> {
               FakeHost host = new FakeHost(master).at(Stage.PROVISIONED, SPEC, bundle);
               host.runtime =
-                  NodeRuntime.parse(
+                  Reports.runtime(
                       Map.of(),
                       Map.of("kube-apiserver", "- --encryption-provider-config=" + OWN_FILE));
               return host.facts();

@@ -1,14 +1,14 @@
 package dev.mainstay.cluster.encryption;
 
-import static dev.mainstay.cluster.hosts.EncryptionState.IDENTITY;
+import static dev.mainstay.cluster.facts.EncryptionState.IDENTITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.NodeRuntime;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Reports;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Step;
@@ -71,7 +71,7 @@ final class SimulatedMasters {
       FakeHost host = new FakeHost(master).at(Stage.PROVISIONED, spec, bundle);
       host.ready = !down.contains(name);
       host.runtime =
-          NodeRuntime.parse(
+          Reports.runtime(
               Map.of(
                   "encryption-providers",
                   files.getOrDefault(name, List.of()),

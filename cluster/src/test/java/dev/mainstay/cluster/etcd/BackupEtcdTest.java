@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Golden;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -65,7 +66,7 @@ final class BackupEtcdTest {
   }
 
   private static String header(String bytes, Instant at) {
-    return new BackupRecord(
+    return Samples.backupRecord(
                 "demo",
                 Fixture.ID,
                 "c0ffee",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.model.Failure;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ public final class BackupFileTest {
   }
 
   public static BackupRecord record(byte[] bytes) {
-    return new BackupRecord(
+    return Samples.backupRecord(
         "demo",
         Fixture.ID,
         "c0ffee",

@@ -3,8 +3,8 @@ package dev.mainstay.cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.etcd.restore.RestoreScriptsIT;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
-import dev.mainstay.model.EtcdBackupSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ final class BackupScriptIT extends ScriptSandbox {
   /** A master with the backup script whose etcd does not answer. */
   private String ownBackup(Duration every, int keep) throws IOException {
     String text =
-        EtcdBackupFiles.of(new EtcdBackupSpec(Optional.of(every), keep)).stream()
+        EtcdBackupFiles.of(Samples.etcdBackupSpec(Optional.of(every), keep)).stream()
             .filter(file -> file.path().equals(EtcdBackupFiles.SCRIPT))
             .findFirst()
             .orElseThrow()

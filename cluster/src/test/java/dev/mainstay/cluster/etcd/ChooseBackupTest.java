@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.cluster.etcd.ListBackups.Backup;
 import dev.mainstay.cluster.etcd.ListBackups.Location;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.model.NodeName;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +24,7 @@ final class ChooseBackupTest {
 
   private static BackupRecord record(String clusterId, int hoursAgo) {
     Instant at = NOW.minus(Duration.ofHours(hoursAgo));
-    return new BackupRecord(
+    return Samples.backupRecord(
         "demo",
         clusterId,
         "1",
@@ -90,7 +91,7 @@ final class ChooseBackupTest {
 
   private static Backup alone(long revision) {
     BackupRecord record =
-        new BackupRecord(
+        Samples.backupRecord(
             "demo",
             "id",
             "1",

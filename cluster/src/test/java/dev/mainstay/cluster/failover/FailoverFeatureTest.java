@@ -4,18 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.ClusterIds;
-import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
-import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
@@ -55,7 +56,7 @@ final class FailoverFeatureTest {
     ClusterApi.KubeNode old = nodes.removeLast();
     NodeMarks marks = new NodeMarks(old.marks().labels(), Map.of(), Optional.of(List.of(taints)));
     nodes.add(
-        new ClusterApi.KubeNode(
+        Samples.kubeNode(
             old.name(),
             isReady,
             old.kubelet(),
@@ -82,7 +83,7 @@ final class FailoverFeatureTest {
     ClusterSpec refused =
         OFF.with(
             FailoverKeys.FAILOVER,
-            new FailoverSpec(Optional.of(false), Duration.ofSeconds(30), Optional.empty()));
+            Samples.failoverSpec(Optional.of(false), Duration.ofSeconds(30), Optional.empty()));
     assertThat(
             List.of(
                 EffectiveSpec.of(OFF, empty, ClusterIds.generate()),
@@ -126,7 +127,8 @@ final class FailoverFeatureTest {
         .hasMessageContaining("may be running");
     Failure rejected = new Failure.Unreachable(SshError.SSH_KEY_REJECTED, "rejected", "", false);
     assertThatThrownBy(() ->
-            ConfirmFence.plan(ON, WORKER, facts(ON, true).without(Map.of(WORKER.name(), rejected))))
+            ConfirmFence.plan(
+                ON, WORKER, Fixture.without(facts(ON, true), Map.of(WORKER.name(), rejected))))
         .hasMessageContaining("may be running");
     assertThat(Plans.ids(ConfirmFence.plan(ON, WORKER, facts(ON, false))))
         .containsExactly("nodes/fence/w1");
@@ -139,10 +141,10 @@ final class FailoverFeatureTest {
   @Test
   void aFenceScriptWithoutACommandIsRefused() throws IOException {
     FailoverSpec.Fence fence =
-        new FailoverSpec.Fence(
+        Samples.fence(
             Files.writeString(directory.resolve("fence.sh"), "\uFEFF#!/bin/sh\r\n"), Map.of());
     FailoverSpec failover =
-        new FailoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence));
+        Samples.failoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence));
     assertThatThrownBy(() -> FailoverFiles.fence(failover, Map.of()))
         .hasMessageContaining("contains no command");
   }
@@ -159,11 +161,11 @@ final class FailoverFeatureTest {
   @Test
   void onlyThePlanThatEnablesFencingAnnouncesIt() throws IOException {
     FailoverSpec.Fence fence =
-        new FailoverSpec.Fence(Files.writeString(directory.resolve("fence.sh"), "false"), Map.of());
+        Samples.fence(Files.writeString(directory.resolve("fence.sh"), "false"), Map.of());
     ClusterSpec fenced =
         OFF.with(
             FailoverKeys.FAILOVER,
-            new FailoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence)));
+            Samples.failoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence)));
 
     assertThat(FailoverFeature.startsFencing(fenced, facts(ON, true))).isTrue();
     assertThat(FailoverFeature.startsFencing(fenced, facts(fenced, true))).isFalse();

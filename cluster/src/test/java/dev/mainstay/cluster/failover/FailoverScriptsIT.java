@@ -3,6 +3,7 @@ package dev.mainstay.cluster.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
@@ -89,10 +90,10 @@ final class FailoverScriptsIT extends ScriptSandbox {
   void aSecretOfTheFenceScriptStaysText() throws Exception {
     String secret = "it's $(echo no) `echo no` \\ \"x\"\nnext";
     FailoverSpec.Fence fence =
-        new FailoverSpec.Fence(input("true"), Map.of("SECRET", new SecretSource.Literal(secret)));
+        Samples.fence(input("true"), Map.of("SECRET", new SecretSource.Literal(secret)));
     HostFile variables =
         FailoverFiles.fence(
-                new FailoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence)),
+                Samples.failoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence)),
                 Map.of())
             .getLast();
     assertThat(variables.mode()).isEqualTo("600");

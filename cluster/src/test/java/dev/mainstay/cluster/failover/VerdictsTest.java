@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.report.Fencing;
 import dev.mainstay.controller.report.NodeReport;
@@ -16,7 +17,6 @@ import dev.mainstay.controller.report.Work;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
-import dev.mainstay.model.failover.FailoverSpec;
 import dev.mainstay.model.file.FailoverKeys;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,10 +35,10 @@ final class VerdictsTest {
       Fixture.spec(3, 1)
           .with(
               FailoverKeys.FAILOVER,
-              new FailoverSpec(
+              Samples.failoverSpec(
                   Optional.of(true),
                   Duration.ofSeconds(30),
-                  Optional.of(new FailoverSpec.Fence(Path.of("fence.sh"), Map.of()))));
+                  Optional.of(Samples.fence(Path.of("fence.sh"), Map.of()))));
   private static final NodeName WORKER = new NodeName("w1");
   private static final ApiResponse NO_BUDGET = response(404, "{}");
 

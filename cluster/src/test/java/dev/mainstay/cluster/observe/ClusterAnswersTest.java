@@ -3,9 +3,9 @@ package dev.mainstay.cluster.observe;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.model.KubernetesName;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -52,12 +52,8 @@ public final class ClusterAnswersTest {
         "leader":10276657743932975437,"isLearner":true}}]
       """;
 
-  /** One part of an answer, as cluster.sh prints it. */
   public static String line(String key, String content) {
-    return key
-        + " "
-        + Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8))
-        + "\n";
+    return key + " " + content.strip().replace('\n', ' ') + "\n";
   }
 
   /** All that a master says. */
@@ -93,9 +89,8 @@ public final class ClusterAnswersTest {
   void readsNodes() {
     assertThat(parsed().nodes())
         .containsExactly(
-            new ClusterApi.KubeNode(
-                "m1.demo.internal", true, "v1.36.3", "10.77.0.11", "", "", false),
-            new ClusterApi.KubeNode("m2.demo.internal", false, "", "", "", "", false));
+            Samples.kubeNode("m1.demo.internal", true, "v1.36.3", "10.77.0.11", "", "", false),
+            Samples.kubeNode("m2.demo.internal", false, "", "", "", "", false));
     assertThat(parsed().node(new KubernetesName("m2.demo.internal"))).isPresent();
     assertThat(parsed().node(new KubernetesName("m2"))).isEmpty();
   }
@@ -104,10 +99,10 @@ public final class ClusterAnswersTest {
   void readsWorkloads() {
     assertThat(parsed().workloads())
         .containsExactly(
-            new ClusterApi.Workload("DaemonSet", "kube-proxy", 3, 2),
-            new ClusterApi.Workload("Deployment", "coredns", 2, 2),
-            new ClusterApi.Workload("Deployment", "starting", 2, 0),
-            new ClusterApi.Workload("DaemonSet", "kube-flannel-ds", 3, 3));
+            Samples.workload("DaemonSet", "kube-proxy", 3, 2),
+            Samples.workload("Deployment", "coredns", 2, 2),
+            Samples.workload("Deployment", "starting", 2, 0),
+            Samples.workload("DaemonSet", "kube-flannel-ds", 3, 3));
   }
 
   @Test

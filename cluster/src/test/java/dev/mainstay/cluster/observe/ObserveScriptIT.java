@@ -2,20 +2,24 @@ package dev.mainstay.cluster.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.ChangedFile;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.HostsBlock;
+import dev.mainstay.cluster.facts.HostsFile;
+import dev.mainstay.cluster.facts.KnownBlocks;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
-import dev.mainstay.cluster.hosts.ChangedFile;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.hosts.files.HostFiles;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
-import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.nodes.upgrade.LockedReleases;
+import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -243,12 +247,11 @@ final class ObserveScriptIT extends ScriptSandbox {
         echo 'nameserver 127.0.0.53' > /etc/resolv.conf
         mkdir -p /run/systemd/resolve
         echo 'nameserver 192.0.2.1' > /run/systemd/resolve/resolv.conf
+        printf '#!/bin/sh\\necho Id=systemd-resolved.service; echo ActiveState=active; echo UnitFileState=static\\n' > /usr/local/bin/systemctl
         """;
     assertThat(observed(host).settings().resolvConf())
         .isEqualTo("/run/systemd/resolve/resolv.conf");
-    String off =
-        "printf '#!/bin/sh\\ncase $* in is-*resolved) exit 3 ;; esac\\n' >"
-            + " /usr/local/bin/systemctl\n";
+    String off = "sed -i s/=active/=inactive/ /usr/local/bin/systemctl\n";
     assertThat(observed(host + off).settings().resolvConf()).isEqualTo("/etc/resolv.conf");
   }
 
@@ -275,9 +278,10 @@ final class ObserveScriptIT extends ScriptSandbox {
         mkdir -p /usr/local/lib/mainstay/tools/libexec
         cat > /usr/local/lib/mainstay/tools/libexec/curl <<'EOF'
         #!/bin/sh
-        if [ -e /run/asked ]; then printf list > 1; echo '1 200 0'; exit; fi
+        work=${5%%.config}
+        if [ -e /run/asked ]; then printf list > $work.1; echo '1 200 0'; exit; fi
         touch /run/asked
-        printf 'HTTP/2 429\\r\\nretry-after: %s\\r\\n' > headers-1
+        printf 'HTTP/2 429\\r\\nretry-after: %s\\r\\n' > $work.headers-1
         echo '1 429 0'
         EOF
         chmod 755 /usr/local/lib/mainstay/tools/libexec/curl
@@ -285,7 +289,7 @@ final class ObserveScriptIT extends ScriptSandbox {
         """;
     String script = script("observe/cluster");
 
-    assertThat(sandbox(api.formatted(1, script)).out().lines()).contains("nodes bGlzdA==");
+    assertThat(sandbox(api.formatted(1, script)).out().lines()).contains("nodes list");
     assertThat(sandbox(api.formatted(30, script)).out()).doesNotContain("nodes ");
   }
 
@@ -500,6 +504,47 @@ final class ObserveScriptIT extends ScriptSandbox {
                 .settings()
                 .nameserversGone())
         .isEmpty();
+  }
+
+  @Test
+  void anEmptyResolvConfOfTheKubeletNamesNoFile() throws Exception {
+    String host =
+        "mkdir /var/lib/kubelet; touch /etc/resolv.conf; echo 'resolvConf: \"\"' >"
+            + " /var/lib/kubelet/config.yaml\n";
+    assertThat(observed(host).settings().nameserversGone()).isEmpty();
+  }
+
+  @Test
+  void aFileKeepsItsBytesOnItsWayFromTheHost() throws Exception {
+    byte[] bytes = new byte[256];
+    for (int i = 0; i < bytes.length; i++) {
+      bytes[i] = (byte) (255 - i);
+    }
+    String host =
+        "base64 -d <<< %s > /etc/hosts\n".formatted(Base64.getEncoder().encodeToString(bytes));
+    assertThat(observed(host).network().hostsFile().text().getBytes(HostFile.BYTES))
+        .isEqualTo(bytes);
+  }
+
+  @Test
+  void aKnownHostsBlockIsLeftOut() throws Exception {
+    String text =
+        new HostsFile("127.0.0.1 localhost\n")
+                .withBlock(HostsBlock.of(Fixture.spec(3, 2)), 1)
+                .text()
+            + "192.0.2.1 own\n";
+    String observe =
+        "cp %s /etc/hosts; %s 0 blocks=".formatted(input(text), script("observe/observe"));
+    KnownBlocks blocks = new KnownBlocks();
+    HostFacts.parse(new NodeName("m1"), "", sandbox(observe).out(), 0, 0, blocks);
+    String second = sandbox(observe + blocks.digests()).out();
+    assertThat(second).doesNotContain("w2.demo");
+    assertThat(
+            HostFacts.parse(new NodeName("m2"), "", second, 0, 0, blocks)
+                .network()
+                .hostsFile()
+                .text())
+        .isEqualTo(text);
   }
 
   @Test

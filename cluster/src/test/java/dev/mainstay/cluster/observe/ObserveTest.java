@@ -3,10 +3,11 @@ package dev.mainstay.cluster.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -117,7 +118,7 @@ final class ObserveTest {
   }
 
   private static ClusterApi at(long revision, ClusterApi api) {
-    return new ClusterApi(
+    return Samples.clusterApi(
         api.nodes(),
         api.workloads(),
         api.members(),

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.fixture.Sources;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.ssh.Output;
@@ -15,7 +16,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class DiagnosisTest {
-  private static final Path SCRIPTS = Path.of("src/main/resources/dev/mainstay/cluster");
 
   /** A call of {@code fail}, or one of the two ways in which scripts pass a code on to it. */
   private static final Pattern REPORTED =
@@ -32,13 +32,11 @@ final class DiagnosisTest {
   @Test
   void everyCodeThatAScriptReportsIsKnown() throws IOException {
     Set<String> reported = new TreeSet<>();
-    try (Stream<Path> files = Files.walk(SCRIPTS)) {
-      for (Path script : files.filter(file -> file.toString().endsWith(".sh")).toList()) {
-        REPORTED
-            .matcher(Files.readString(script))
-            .results()
-            .forEach(call -> reported.add(call.group(1) == null ? call.group(2) : call.group(1)));
-      }
+    for (Path script : Sources.SCRIPTS.values()) {
+      REPORTED
+          .matcher(Files.readString(script))
+          .results()
+          .forEach(call -> reported.add(call.group(1) == null ? call.group(2) : call.group(1)));
     }
     assertThat(reported)
         .contains("host-busy", "etcd-version-incompatible", "settings-rollback-unhealthy")

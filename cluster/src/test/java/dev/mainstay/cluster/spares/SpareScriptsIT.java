@@ -2,8 +2,8 @@ package dev.mainstay.cluster.spares;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.HostPaths;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
-import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.remote.HostFile;
 import org.junit.jupiter.api.Test;
 

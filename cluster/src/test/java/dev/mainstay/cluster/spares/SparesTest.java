@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.changes.Planner;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.hosts.preflight.Preflight;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.Feature;
@@ -128,7 +128,11 @@ final class SparesTest {
     hosts.cut("s1", new Failure.Unreachable(FakeError.HOST_DOWN, "down", "", true));
     Observation observation =
         new Observation(
-            hosts, Plans.input(SPEC, facts, bundle), SPEC.kubernetes(), Optional.empty());
+            hosts,
+            Plans.input(SPEC, facts, bundle),
+            SPEC.kubernetes(),
+            Optional.empty(),
+            Optional.empty());
     new SparesFeature().observe(observation);
     assertThat(observation.warnings()).map(Problem::isError).containsExactly(false);
     assertThat(Planner.plan(observation.input()).isEmpty()).isTrue();

@@ -4,21 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.hosts.HostHealth;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
+import dev.mainstay.cluster.facts.HostError;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.Stage;
+import dev.mainstay.cluster.facts.UnreachedPeers;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.HostError;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.hosts.UnreachedPeers;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
+import dev.mainstay.cluster.fixture.Samples;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.ObservationError;
+import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.status.ClusterStatus.State;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -77,9 +78,9 @@ final class AssessStatusTest {
   void saysWhyDnsFails() {
     ClusterApi well = Fixture.api(SPEC, Fixture.bundle(folder));
     ClusterApi api =
-        new ClusterApi(
+        Samples.clusterApi(
             well.nodes(),
-            List.of(new ClusterApi.Workload("Deployment", "coredns", 2, 0)),
+            List.of(Samples.workload("Deployment", "coredns", 2, 0)),
             well.members(),
             well.endpoints(),
             well.description(),
@@ -87,7 +88,8 @@ final class AssessStatusTest {
                 well.dns().corefile(),
                 List.of(),
                 Set.of(),
-                "[FATAL] plugin/loop: Loop (127.0.0.1:4711 -> :53) detected\n"));
+                "[FATAL] plugin/loop: Loop (127.0.0.1:4711 -> :53) detected\n",
+                Map.of()));
     assertThat(status(api).problems())
         .extracting(Problem::what)
         .contains(
@@ -102,7 +104,7 @@ final class AssessStatusTest {
     List<ClusterApi.KubeNode> nodes = new ArrayList<>(well.nodes());
     nodes.set(
         0,
-        new ClusterApi.KubeNode(
+        Samples.kubeNode(
             first.name(),
             true,
             first.kubelet(),
@@ -115,9 +117,9 @@ final class AssessStatusTest {
                 first.marks().annotations(),
                 Optional.of(List.of("node.kubernetes.io/disk-pressure:NoSchedule")))));
     ClusterApi api =
-        new ClusterApi(
+        Samples.clusterApi(
             nodes,
-            List.of(new ClusterApi.Workload("Deployment", "coredns", 2, 0)),
+            List.of(Samples.workload("Deployment", "coredns", 2, 0)),
             well.members(),
             well.endpoints(),
             well.description(),
@@ -225,7 +227,7 @@ final class AssessStatusTest {
     List<ClusterApi.KubeNode> nodes = new ArrayList<>(api.nodes());
     nodes.replaceAll(node ->
         node.name().startsWith("w1.")
-            ? new ClusterApi.KubeNode(
+            ? Samples.kubeNode(
                 node.name(), true, node.kubelet(), "10.77.0.99", "old", "10.77.0.99", false)
             : node);
     ClusterApi doubled = Fixture.withNodes(api, nodes);
@@ -406,12 +408,12 @@ final class AssessStatusTest {
   void onlyTheClustersOwnWorkloadsCount() {
     ClusterApi well = Fixture.api(SPEC, Fixture.bundle(folder));
     List<ClusterApi.Workload> workloads = new ArrayList<>(well.workloads());
-    workloads.add(new ClusterApi.Workload("Deployment", "extra", 1, 0));
-    workloads.add(new ClusterApi.Workload("DaemonSet", "exporter", 2, 0));
+    workloads.add(Samples.workload("Deployment", "extra", 1, 0));
+    workloads.add(Samples.workload("DaemonSet", "exporter", 2, 0));
     workloads.add(new ClusterApi.Workload("DaemonSet", "ours", 2, 0, "digest"));
     assertThat(
             status(
-                    new ClusterApi(
+                    Samples.clusterApi(
                         well.nodes(),
                         workloads,
                         well.members(),

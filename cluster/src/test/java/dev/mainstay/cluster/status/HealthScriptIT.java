@@ -3,6 +3,7 @@ package dev.mainstay.cluster.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.ScriptSandbox;
+import dev.mainstay.cluster.remote.Scripts;
 import org.junit.jupiter.api.Test;
 
 /** The script that checks the health of a node as its pods experience it. */
@@ -30,7 +31,9 @@ final class HealthScriptIT extends ScriptSandbox {
             rmdir /run/containerd/io.containerd.runtime.v2.task/k8s.io/4d
             %s
             """
-                .formatted(script("checks/hosts/health")));
+                .formatted(
+                    installed(
+                        Scripts.assemble("# Needs: checks/hosts/health\nreport_pod_ranges\n"))));
     assertThat(result.out())
         .isEqualTo("pod web/a 10.244.1.2\npod web/a fd00:10:244:1::2\npod web/c 10.88.0.2\n");
   }

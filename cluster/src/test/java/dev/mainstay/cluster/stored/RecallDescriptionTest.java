@@ -3,9 +3,9 @@ package dev.mainstay.cluster.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.facts.NodeIdentity;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.stored.RecallDescription.Recalled;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;

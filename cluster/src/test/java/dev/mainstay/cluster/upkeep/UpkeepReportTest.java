@@ -2,6 +2,7 @@ package dev.mainstay.cluster.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Problem;
@@ -14,19 +15,22 @@ final class UpkeepReportTest {
   private static final ClusterSpec SPEC = Fixture.spec(1, 0);
 
   private static List<String> problems(String output) {
-    return UpkeepReport.parse(output).problems(SPEC, "m1").stream().map(Problem::what).toList();
+    return UpkeepReport.of(HostReport.parse(output)).problems(SPEC, "m1").stream()
+        .map(Problem::what)
+        .toList();
   }
 
   @Test
   void readsTheLastRunAmongOtherLines() {
-    assertThat(UpkeepReport.parse("backup 1 5\nrenewal 12 ok\nrenewed 600\n").renewal())
+    assertThat(
+            UpkeepReport.of(HostReport.parse("backup 1 5\nrenewal 12 ok\nrenewed 600\n")).renewal())
         .contains(
             new RenewalRun(
                 Duration.ofSeconds(12),
                 RenewalRun.Result.OK,
                 "",
                 Optional.of(Duration.ofMinutes(10))));
-    assertThat(UpkeepReport.parse("renewal soon\nrepair-conflict other\n"))
+    assertThat(UpkeepReport.of(HostReport.parse("renewal soon\nrepair-conflict other\n")))
         .isEqualTo(UpkeepReport.NONE);
   }
 
@@ -44,7 +48,7 @@ final class UpkeepReportTest {
   @Test
   void aConflictIsAnError() {
     assertThat(
-            UpkeepReport.parse("repair-conflict hosts\nrepair-conflict proxy\n")
+            UpkeepReport.of(HostReport.parse("repair-conflict hosts\nrepair-conflict proxy\n"))
                 .problems(SPEC, "m1"))
         .hasSize(2)
         .allMatch(Problem::isError);

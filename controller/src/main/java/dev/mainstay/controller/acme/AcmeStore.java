@@ -105,29 +105,24 @@ final class AcmeStore {
   /** Makes every Traefik forward the challenges to {@code address}. */
   void routeChallenges(InetSocketAddress address) {
     stopChallenges();
-    api.send(
-        "POST",
-        SLICES,
+    Map<String, String> labels =
         Map.of(
-            "metadata",
-                Map.of(
-                    "name",
-                    SERVICE,
-                    "labels",
-                    Map.of(
-                        "kubernetes.io/service-name",
-                        SERVICE,
-                        "endpointslice.kubernetes.io/managed-by",
-                        "mainstay.dev")),
-            "addressType", address.getAddress() instanceof Inet6Address ? "IPv6" : "IPv4",
-            "endpoints",
-                List.of(
-                    Map.of(
-                        "addresses",
-                        List.of(address.getAddress().getHostAddress()),
-                        "conditions",
-                        Map.of("ready", true, "serving", true))),
-            "ports", List.of(Map.of("name", "http", "port", address.getPort()))));
+            "kubernetes.io/service-name",
+            SERVICE,
+            "endpointslice.kubernetes.io/managed-by",
+            "mainstay.dev");
+    Map<String, ?> endpoint =
+        Map.of(
+            "addresses",
+            List.of(address.getAddress().getHostAddress()),
+            "conditions",
+            Map.of("ready", true, "serving", true));
+    Map<String, Object> slice = new HashMap<>();
+    slice.put("metadata", Map.of("name", SERVICE, "labels", labels));
+    slice.put("addressType", address.getAddress() instanceof Inet6Address ? "IPv6" : "IPv4");
+    slice.put("endpoints", List.of(endpoint));
+    slice.put("ports", List.of(Map.of("name", "http", "port", address.getPort())));
+    api.send("POST", SLICES, slice);
   }
 
   /** A stranger who later gets the address of this master must not be able to answer challenges. */

@@ -1,8 +1,7 @@
 package dev.mainstay.controller.acme;
 
-import java.io.ByteArrayInputStream;
+import dev.mainstay.controller.http.Tls;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 
@@ -11,10 +10,7 @@ record IssuedCertificate(long notBefore, long notAfter) {
   /** Empty unless {@code pem} begins with a certificate. */
   static Optional<IssuedCertificate> of(byte[] pem) {
     try {
-      X509Certificate certificate =
-          (X509Certificate)
-              CertificateFactory.getInstance("X.509")
-                  .generateCertificate(new ByteArrayInputStream(pem));
+      X509Certificate certificate = Tls.certificate(pem);
       return Optional.of(
           new IssuedCertificate(
               certificate.getNotBefore().toInstant().getEpochSecond(),

@@ -3,7 +3,6 @@ package dev.mainstay.controller.api;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The API server of this master. Each method blocks for a limited time, and throws {@link
@@ -12,13 +11,9 @@ import java.util.Optional;
  * <p>A method that takes an object fails with a conflict if the object has changed since it was
  * read. In its maps, an empty value removes the key.
  */
-public interface Kubernetes {
+public interface Kubernetes extends NodeApi {
   /** The Leases of all nodes. This read needs a quorum of etcd. */
   List<Lease> leases();
-
-  Optional<Lease> lease(String node);
-
-  Lease change(Lease lease, Map<String, String> labels, Map<String, String> annotations);
 
   /**
    * Uses the API server on {@code host} to copy the renewal time of a Lease into the annotation
@@ -27,12 +22,6 @@ public interface Kubernetes {
   void annotateThrough(String host, String node, String copy, String key, String value);
 
   List<Node> nodes();
-
-  Optional<Node> node(String node);
-
-  void setTaints(Node node, List<Node.Taint> taints);
-
-  void setCondition(Node node, Condition condition);
 
   /** The pods of a node that have not finished. */
   List<Pod> pods(String node);
@@ -65,7 +54,4 @@ public interface Kubernetes {
   ConfigMap fencing();
 
   ConfigMap change(ConfigMap fencing, Map<String, String> data);
-
-  /** Does nothing if an Event has the same name. */
-  void create(Event event);
 }

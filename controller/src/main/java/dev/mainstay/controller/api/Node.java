@@ -20,7 +20,13 @@ public record Node(Metadata metadata, Spec spec, Status status) {
 
   /** It has all fields, because a patch replaces the whole list of taints. */
   public record Taint(
-      String key, @Nullable String value, String effect, @Nullable String timeAdded) {}
+      String key, @Nullable String value, String effect, @Nullable String timeAdded) {
+    /** As kubectl writes it: {@code KEY=VALUE:EFFECT}. */
+    @Override
+    public String toString() {
+      return key + (value == null || value.isEmpty() ? "" : "=" + value) + ":" + effect;
+    }
+  }
 
   /** What the kubelet has reported last. */
   public record Status(List<Condition> conditions, Info nodeInfo) {
@@ -33,14 +39,11 @@ public record Node(Metadata metadata, Spec spec, Status status) {
   /** The ID changes with each boot. */
   public record Info(@JsonProperty("bootID") String bootId) {}
 
-  /** A condition of a Node. */
-  public record Condition(String type, String status, @Nullable String message) {}
-
   public Optional<Condition> ready() {
-    return status.conditions().stream().filter(one -> one.type().equals("Ready")).findFirst();
+    return Condition.find(status.conditions(), Condition.READY);
   }
 
   public boolean isReady() {
-    return ready().filter(ready -> ready.status().equals("True")).isPresent();
+    return Condition.isReady(status.conditions());
   }
 }

@@ -55,11 +55,7 @@ public final class FenceNode {
    * @param renewal the last one that they have seen
    * @param deadline the uptime after which the script must not start
    */
-  public record Target(Peer node, String renewal, long deadline, boolean hasVolumes) {
-    public Target(Peer node, String renewal, long deadline) {
-      this(node, renewal, deadline, false);
-    }
-  }
+  public record Target(Peer node, String renewal, long deadline, boolean hasVolumes) {}
 
   public FenceNode(Kubernetes api, Host host, Settings settings) {
     this.api = api;
@@ -237,7 +233,7 @@ public final class FenceNode {
               + ", but the node renewed its lease meanwhile.");
       return Fencing.RESPONDS;
     }
-    new Taints(api, host).update(node.nodeName());
+    new Taints(api, host::now).update(node.nodeName());
     Events events = new Events(api, host);
     if (status == 0) {
       events.warning(

@@ -6,5 +6,5 @@ public interface Access {
   String issueCredentials();
 
   /** Creates or corrects the controller's role, and creates the ConfigMap that limits fencing. */
-  void installRole();
+  default void installRole() {}
 }

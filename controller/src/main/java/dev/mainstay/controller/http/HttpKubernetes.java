@@ -6,33 +6,24 @@ import dev.mainstay.controller.api.ApiException;
 import dev.mainstay.controller.api.Condition;
 import dev.mainstay.controller.api.ConfigMap;
 import dev.mainstay.controller.api.EndpointSlice;
-import dev.mainstay.controller.api.Event;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.api.Lease;
 import dev.mainstay.controller.api.Node;
 import dev.mainstay.controller.api.Pod;
 import dev.mainstay.controller.http.Transport.Request;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the controller's operations into requests. */
-public final class HttpKubernetes implements Kubernetes {
-  public static final String LEASES =
-      "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
+public final class HttpKubernetes extends HttpNodeApi implements Kubernetes {
   public static final String FENCING = "/api/v1/namespaces/kube-system/configmaps/mainstay-fencing";
-  private static final String NODES = "/api/v1/nodes";
   private static final String SLICES = "/apis/discovery.k8s.io/v1/namespaces/%s/endpointslices/%s";
   private static final String API_SLICE = SLICES.formatted("default", "kubernetes");
-  private static final String MERGE = "merge-patch+json";
-  private static final String STRATEGIC = "strategic-merge-patch+json";
   private static final String OPERATIONS = "json-patch+json";
 
   /** The object is gone, was replaced, or fails the test of a patch. */
@@ -53,6 +44,7 @@ public final class HttpKubernetes implements Kubernetes {
   }
 
   public HttpKubernetes(Transport transport) {
+    super(transport::send);
     this.transport = transport;
     this.slices = new SliceCache(transport);
   }
@@ -60,28 +52,6 @@ public final class HttpKubernetes implements Kubernetes {
   @Override
   public List<Lease> leases() {
     return list("list the Leases", LEASES + "?limit=1000", Lease.class);
-  }
-
-  @Override
-  public Optional<Lease> lease(String node) {
-    return find("read a Lease", LEASES + "/" + node, Lease.class);
-  }
-
-  @Override
-  public Lease change(Lease lease, Map<String, String> labels, Map<String, String> annotations) {
-    Map<String, Object> metadata =
-        Map.of(
-            "resourceVersion", lease.metadata().resourceVersion(),
-            "labels", removingEmpty(labels),
-            "annotations", removingEmpty(annotations));
-    return Json.read(
-        transport.send(
-            patch(
-                "change a Lease",
-                LEASES + "/" + lease.metadata().name(),
-                MERGE,
-                Map.of("metadata", metadata))),
-        Lease.class);
   }
 
   @Override
@@ -103,34 +73,6 @@ public final class HttpKubernetes implements Kubernetes {
   @Override
   public List<Node> nodes() {
     return list("list the Nodes", NODES + "?limit=200", Node.class);
-  }
-
-  @Override
-  public Optional<Node> node(String node) {
-    return find("read a Node", NODES + "/" + node, Node.class);
-  }
-
-  @Override
-  public void setTaints(Node node, List<Node.Taint> taints) {
-    transport.send(
-        patch(
-            "change the taints of a Node",
-            NODES + "/" + node.metadata().name(),
-            MERGE,
-            Map.of(
-                "metadata", Map.of("resourceVersion", node.metadata().resourceVersion()),
-                "spec", Map.of("taints", taints))));
-  }
-
-  @Override
-  public void setCondition(Node node, Condition condition) {
-    String path = NODES + "/" + node.metadata().name() + "/status";
-    transport.send(
-        patch(
-            "change the status of a Node",
-            path,
-            STRATEGIC,
-            status(node.metadata().uid(), condition)));
   }
 
   @Override
@@ -252,47 +194,8 @@ public final class HttpKubernetes implements Kubernetes {
         ConfigMap.class);
   }
 
-  @Override
-  public void create(Event event) {
-    String time = event.at().truncatedTo(ChronoUnit.SECONDS).toString();
-    Map<String, Object> body =
-        Map.of(
-            "metadata", Map.of("name", event.name()),
-            "involvedObject", Map.of("kind", "Node", "name", event.node(), "uid", event.node()),
-            "type", event.type(),
-            "reason", event.reason(),
-            "message", event.message(),
-            "source", Map.of("component", "mainstay-failover"),
-            "count", 1,
-            "firstTimestamp", time,
-            "lastTimestamp", time);
-    ignoring(
-        Set.of(ApiException.CONFLICT),
-        new Request(
-            "create an Event",
-            "POST",
-            "/api/v1/namespaces/default/events",
-            "json",
-            Json.write(body)));
-  }
-
   private static String path(Pod.Ref pod) {
     return "/api/v1/namespaces/" + pod.namespace() + "/pods/" + pod.name();
-  }
-
-  private static Map<String, Object> status(String uid, Condition condition) {
-    return Map.of(
-        "metadata", Map.of("uid", uid), "status", Map.of("conditions", List.of(condition)));
-  }
-
-  private static Request patch(String what, String path, String mediaType, Object body) {
-    return new Request(what, "PATCH", path, mediaType, Json.write(body));
-  }
-
-  private static Map<String, @Nullable String> removingEmpty(Map<String, String> values) {
-    Map<String, @Nullable String> patch = new TreeMap<>();
-    values.forEach((key, value) -> patch.put(key, value.isEmpty() ? null : value));
-    return patch;
   }
 
   private <T> List<T> list(String what, String path, Class<T> type) {
@@ -301,23 +204,7 @@ public final class HttpKubernetes implements Kubernetes {
     return items;
   }
 
-  private <T> Optional<T> find(String what, String path, Class<T> type) {
-    return ignoring(Set.of(ApiException.NOT_FOUND), Request.get(what, path))
-        .map(body -> Json.read(body, type));
-  }
-
   private void unlessObsolete(Request request) {
     ignoring(OBSOLETE, request);
-  }
-
-  private Optional<byte[]> ignoring(Set<Integer> statuses, Request request) {
-    try {
-      return Optional.of(transport.send(request));
-    } catch (ApiException failed) {
-      if (statuses.contains(failed.status())) {
-        return Optional.empty();
-      }
-      throw failed;
-    }
   }
 }

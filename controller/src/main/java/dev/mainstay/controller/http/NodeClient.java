@@ -23,18 +23,7 @@ public final class NodeClient {
 
   /** {@code credentials} are as in {@link Access#issueCredentials}. */
   public NodeClient(URI server, Supplier<String> credentials) {
-    transport =
-        new Transport(
-            server,
-            new Access() {
-              @Override
-              public String issueCredentials() {
-                return credentials.get();
-              }
-
-              @Override
-              public void installRole() {}
-            });
+    transport = new Transport(server, credentials::get);
   }
 
   /** Empty only if the object does not exist. */

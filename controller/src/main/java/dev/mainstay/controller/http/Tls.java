@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -12,16 +13,19 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
 
-/** Builds a TLS context from the result of {@link Access#issueCredentials}. */
-final class Tls {
+/** Reads certificates, and builds TLS contexts from them. */
+public final class Tls {
   private static final Pattern BLOCK = Pattern.compile("-----BEGIN [A-Z ]+-----([^-]+)-----END");
 
   private Tls() {}
 
+  /** A context for the result of {@link Access#issueCredentials}. */
   static SSLContext context(String pem) {
     List<byte[]> blocks =
         BLOCK
@@ -35,10 +39,7 @@ final class Tls {
     try {
       List<X509Certificate> certificates = new ArrayList<>();
       for (byte[] block : blocks.subList(1, blocks.size())) {
-        certificates.add(
-            (X509Certificate)
-                CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(block)));
+        certificates.add(certificate(block));
       }
       // The stores stay in memory. PKCS #12 would spend time on deriving a key from the password.
       KeyStore own = emptyStore();
@@ -48,21 +49,35 @@ final class Tls {
               .generatePrivate(new PKCS8EncodedKeySpec(blocks.getFirst())),
           new char[0],
           new X509Certificate[] {certificates.removeFirst()});
-      KeyStore trusted = emptyStore();
-      for (X509Certificate ca : certificates) {
-        trusted.setCertificateEntry("ca" + trusted.size(), ca);
-      }
+
       KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
       keys.init(own, new char[0]);
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-      return context;
+      return context(keys.getKeyManagers(), certificates);
     } catch (GeneralSecurityException | IOException invalid) {
       throw new IllegalStateException(
           "cannot use the credentials: " + invalid.getMessage(), invalid);
     }
+  }
+
+  /** A context that presents the certificates of {@code keys}, and trusts only {@code cas}. */
+  public static SSLContext context(KeyManager @Nullable [] keys, List<X509Certificate> cas)
+      throws GeneralSecurityException, IOException {
+    KeyStore trusted = emptyStore();
+    for (X509Certificate ca : cas) {
+      trusted.setCertificateEntry("ca" + trusted.size(), ca);
+    }
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(trusted);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(keys, trust.getTrustManagers(), null);
+    return context;
+  }
+
+  /** The first certificate in {@code encoded}, which is in PEM or DER. */
+  public static X509Certificate certificate(byte[] encoded) throws CertificateException {
+    return (X509Certificate)
+        CertificateFactory.getInstance("X.509")
+            .generateCertificate(new ByteArrayInputStream(encoded));
   }
 
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {

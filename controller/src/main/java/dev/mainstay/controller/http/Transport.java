@@ -50,7 +50,7 @@ public final class Transport {
   private long nextRoleRepair = System.nanoTime();
 
   /** A request. {@code what} names its kind for messages, such as "change a Lease". */
-  record Request(String what, String method, String path, String mediaType, String body) {
+  public record Request(String what, String method, String path, String mediaType, String body) {
     static Request get(String what, String path) {
       return new Request(what, "GET", path, "json", "");
     }

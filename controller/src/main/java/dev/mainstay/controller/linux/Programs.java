@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -58,10 +59,9 @@ public final class Programs {
     long start = System.nanoTime();
     Process process = start(program);
     try {
-      Future<byte[]> output = readAll(process.getInputStream());
-      Future<byte[]> errors = readLines(process.getErrorStream(), watch);
-      FutureTask<Boolean> writer = new FutureTask<>(() -> write(input, process));
-      Thread.ofPlatform().daemon().start(writer);
+      Future<byte[]> output = inBackground(() -> readAll(process.getInputStream()));
+      Future<byte[]> errors = inBackground(() -> readLines(process.getErrorStream(), watch));
+      Future<Boolean> writer = inBackground(() -> write(input, process));
       while (!process.waitFor(timeout.compareTo(POLL) < 0 ? timeout : POLL)) {
         if (System.nanoTime() - start >= timeout.toNanos()) {
           throw new TimeoutException();
@@ -128,35 +128,32 @@ public final class Programs {
     }
   }
 
-  private static Future<byte[]> readLines(InputStream stream, Watch watch) {
-    FutureTask<byte[]> task =
-        new FutureTask<>(() -> {
-          ByteArrayOutputStream all = new ByteArrayOutputStream();
-          ByteArrayOutputStream line = new ByteArrayOutputStream();
-          try (stream) {
-            for (int next; (next = stream.read()) >= 0; ) {
-              all.write(next);
-              if (next == '\n') {
-                watch.read(line.toString(UTF_8));
-                line.reset();
-              } else {
-                line.write(next);
-              }
-            }
-          }
-          return all.toByteArray();
-        });
-    Thread.ofPlatform().daemon().start(task);
-    return task;
+  private static byte[] readLines(InputStream stream, Watch watch) throws IOException {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    try (stream) {
+      for (int next; (next = stream.read()) >= 0; ) {
+        all.write(next);
+        if (next == '\n') {
+          watch.read(line.toString(UTF_8));
+          line.reset();
+        } else {
+          line.write(next);
+        }
+      }
+    }
+    return all.toByteArray();
   }
 
-  private static Future<byte[]> readAll(InputStream stream) {
-    FutureTask<byte[]> task =
-        new FutureTask<>(() -> {
-          try (stream) {
-            return stream.readAllBytes();
-          }
-        });
+  private static byte[] readAll(InputStream stream) throws IOException {
+    try (stream) {
+      return stream.readAllBytes();
+    }
+  }
+
+  /** Uses a platform thread, because a process's streams block the carrier of a virtual thread. */
+  private static <T> Future<T> inBackground(Callable<T> work) {
+    FutureTask<T> task = new FutureTask<>(work);
     Thread.ofPlatform().daemon().start(task);
     return task;
   }

@@ -3,6 +3,7 @@ package dev.mainstay.controller.verdict;
 import dev.mainstay.controller.api.Event;
 import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.host.Host;
+import java.time.Instant;
 import java.util.Locale;
 
 /** Logs what happens to a node, and records it as an Event. The timeline reads these log lines. */
@@ -15,8 +16,14 @@ public record Events(Kubernetes api, Host host) {
     record(node, "Normal", reason, message);
   }
 
-  /** The name follows from the verdict, so several masters create only one Event. */
   private void record(NodeRecord node, String type, String reason, String message) {
+    api.create(about(node, type, reason, message, host.now()));
+    host.log(node.nodeName() + ": " + message);
+  }
+
+  /** The name follows from the verdict, so several masters create only one Event. */
+  public static Event about(
+      NodeRecord node, String type, String reason, String message, Instant now) {
     String digits =
         node.verdict()
             .chars()
@@ -30,7 +37,6 @@ public record Events(Kubernetes api, Host host) {
             + reason.toLowerCase(Locale.ROOT)
             + "."
             + (digits.isEmpty() ? "0" : digits);
-    api.create(new Event(name, node.nodeName(), type, reason, message, host.now()));
-    host.log(node.nodeName() + ": " + message);
+    return new Event(name, node.nodeName(), type, reason, message, now);
   }
 }

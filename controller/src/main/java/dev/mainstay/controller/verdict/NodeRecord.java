@@ -1,7 +1,7 @@
 package dev.mainstay.controller.verdict;
 
-import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.api.Lease;
+import dev.mainstay.controller.api.NodeApi;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ public record NodeRecord(Lease lease) {
   private static final Pattern EPOCH_SECONDS = Pattern.compile("[1-9][0-9]{9}");
   private static final long RECENT_SECONDS = 600;
 
-  public static Optional<NodeRecord> read(Kubernetes api, String nodeName) {
+  public static Optional<NodeRecord> read(NodeApi api, String nodeName) {
     return api.lease(nodeName).map(NodeRecord::new);
   }
 
@@ -90,7 +90,7 @@ public record NodeRecord(Lease lease) {
   }
 
   /** Fails with a conflict if the Lease has changed. An empty value removes its annotation. */
-  public NodeRecord change(Kubernetes api, State state, Map<String, String> annotations) {
+  public NodeRecord change(NodeApi api, State state, Map<String, String> annotations) {
     return new NodeRecord(api.change(lease, Map.of(STATE, state.word()), annotations));
   }
 

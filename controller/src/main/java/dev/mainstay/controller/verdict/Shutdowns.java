@@ -1,5 +1,6 @@
 package dev.mainstay.controller.verdict;
 
+import dev.mainstay.controller.api.Condition;
 import dev.mainstay.controller.api.Node;
 
 /**
@@ -15,7 +16,7 @@ public final class Shutdowns {
     String mark = node.metadata().annotation(MARK);
     return (!mark.isEmpty() && mark.equals(node.status().nodeInfo().bootId()))
         || node.ready()
-            .map(Node.Condition::message)
+            .map(Condition::message)
             .filter(message -> message.contains("node is shutting down"))
             .isPresent();
   }

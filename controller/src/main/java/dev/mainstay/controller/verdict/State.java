@@ -1,5 +1,7 @@
 package dev.mainstay.controller.verdict;
 
+import java.util.stream.Stream;
+
 /** The label on a node's Lease. */
 public enum State {
   NONE(""),
@@ -23,12 +25,7 @@ public enum State {
 
   /** An unknown word is no state. */
   public static State of(String word) {
-    for (State state : values()) {
-      if (state.word.equals(word)) {
-        return state;
-      }
-    }
-    return NONE;
+    return Stream.of(values()).filter(state -> state.word.equals(word)).findFirst().orElse(NONE);
   }
 
   public boolean isVerdict() {

@@ -2,15 +2,15 @@ package dev.mainstay.controller.verdict;
 
 import dev.mainstay.controller.api.ApiException;
 import dev.mainstay.controller.api.Condition;
-import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.api.Node;
-import dev.mainstay.controller.host.Host;
+import dev.mainstay.controller.api.NodeApi;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
 /** Makes a Node match the state on its Lease. */
-public record Taints(Kubernetes api, Host host) {
+public record Taints(NodeApi api, InstantSource clock) {
   public static final Node.Taint DEAD =
       new Node.Taint(NodeRecord.PREFIX + "dead", null, "NoSchedule", null);
 
@@ -42,7 +42,7 @@ public record Taints(Kubernetes api, Host host) {
     }
     // Kubernetes deletes the pods of a node that is out of service only if the node is not ready.
     if (state == State.FENCED && node.isReady()) {
-      api.setCondition(node, Condition.of("Ready", "Unknown", "NodeFenced", host.now()));
+      api.setCondition(node, Condition.of("Ready", "Unknown", "NodeFenced", clock.instant()));
     }
   }
 

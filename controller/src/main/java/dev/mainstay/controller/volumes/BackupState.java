@@ -57,16 +57,7 @@ public record BackupState(
   }
 
   public BackupState(String path, Optional<Backup> last, String error) {
-    this(path, last, error, Optional.empty(), Optional.empty());
-  }
-
-  public BackupState(
-      String path,
-      Optional<Backup> last,
-      String error,
-      Optional<Obstacle> obstacle,
-      Optional<Findings> findings) {
-    this(path, last, error, obstacle, findings, Optional.empty());
+    this(path, last, error, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   public BackupState {

@@ -127,7 +127,8 @@ final class ClaimBackup {
               cause.map(ClaimBackup::message).orElse(""),
               cause.map(CopyFailure::obstacle),
               Optional.of(findings(made, all, verdict, cause.isPresent(), open.wasRepaired()))
-                  .filter(found -> !found.equals(BackupState.Findings.NONE)));
+                  .filter(found -> !found.equals(BackupState.Findings.NONE)),
+              Optional.empty());
     } catch (RuntimeException failed) {
       fail(failed);
       return;

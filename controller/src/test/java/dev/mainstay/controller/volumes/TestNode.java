@@ -37,7 +37,8 @@ final class TestNode implements AutoCloseable {
   static final String PASSWORD = "it's a $ecret with ü";
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Path PAUSE =
-      Path.of("../cluster/src/main/resources/dev/mainstay/cluster/volumes/backup/prelude-pause.sh")
+      Path.of(
+              "../features/volumes/src/main/resources/dev/mainstay/features/volumes/backup/prelude-pause.sh")
           .toAbsolutePath();
 
   final Path root;

@@ -1,9 +1,9 @@
 package dev.mainstay.e2e.providers;
 
-import static dev.mainstay.cluster.providers.JsonApi.text;
+import static dev.mainstay.features.servers.providers.JsonApi.text;
 import static java.util.Objects.requireNonNull;
 
-import dev.mainstay.cluster.providers.JsonApi;
+import dev.mainstay.features.servers.providers.JsonApi;
 import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;
 import java.net.URI;

@@ -1,11 +1,11 @@
 package dev.mainstay.e2e.providers;
 
-import dev.mainstay.cluster.servers.OwnLoadBalancer;
-import dev.mainstay.cluster.servers.OwnServers;
-import dev.mainstay.cluster.servers.ProviderTypes;
-import dev.mainstay.cluster.servers.ServersFeature;
+import dev.mainstay.cluster.changes.RunOptions;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.features.servers.OwnLoadBalancer;
+import dev.mainstay.features.servers.OwnServers;
+import dev.mainstay.features.servers.ProviderTypes;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -26,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -57,8 +56,7 @@ record ControlMachine(Path directory, SimulatedHosts hosts) {
 
   ApplyOperation creation() {
     return new ApplyOperation(
-        cluster(),
-        new ApplyRequest(ApplyRequest.PLAIN.options(), Set.of(), List.of("servers/create")));
+        cluster(), new ApplyRequest(RunOptions.NONE.onlyPhases(List.of("servers/create"))));
   }
 
   /** The reports of all failures; empty after a success. */
@@ -103,7 +101,7 @@ record ControlMachine(Path directory, SimulatedHosts hosts) {
   }
 
   List<String> warnings() {
-    return located().get(ServersFeature.FINDINGS).warnings().stream()
+    return LocateNodes.of(cluster(), Duration.ZERO).servers().warnings().stream()
         .map(problem -> problem.code().id() + " " + problem.where())
         .toList();
   }

@@ -1,6 +1,6 @@
 package dev.mainstay.e2e.providers;
 
-import static dev.mainstay.cluster.providers.JsonApi.text;
+import static dev.mainstay.features.servers.providers.JsonApi.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.cluster.servers.OwnLoadBalancer;
+import dev.mainstay.features.servers.OwnLoadBalancer;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.servers.DestroyOperation;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.mainstay.e2e.providers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.cluster.providers.JsonApi;
+import dev.mainstay.features.servers.providers.JsonApi;
 import dev.mainstay.operations.InitOperation;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.bundle.Command;
-import dev.mainstay.cluster.servers.OwnServers;
+import dev.mainstay.features.servers.OwnServers;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.storage.WholeFile;
 import java.io.IOException;

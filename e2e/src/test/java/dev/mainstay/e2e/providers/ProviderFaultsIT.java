@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.cluster.changes.PlanChanges;
-import dev.mainstay.cluster.servers.FirstBoot;
-import dev.mainstay.cluster.servers.Inventory;
-import dev.mainstay.cluster.servers.OwnServers;
-import dev.mainstay.cluster.servers.PlanServers;
-import dev.mainstay.cluster.servers.Prices;
-import dev.mainstay.cluster.servers.ServerPlan;
+import dev.mainstay.cluster.changes.RunOptions;
 import dev.mainstay.e2e.providers.StandIn.Refusal;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.features.servers.FirstBoot;
+import dev.mainstay.features.servers.Inventory;
+import dev.mainstay.features.servers.OwnServers;
+import dev.mainstay.features.servers.PlanServers;
+import dev.mainstay.features.servers.Prices;
+import dev.mainstay.features.servers.ServerPlan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -385,11 +385,7 @@ final class ProviderFaultsIT {
     user.forget();
     account.stop(account.vm("m1"));
     hosts.empty.add("m2");
-    ApplyRequest request =
-        new ApplyRequest(
-            new PlanChanges.Wishes(Set.of(new NodeName("m1")), Duration.ofMinutes(1), Set.of()),
-            Set.of(),
-            List.of());
+    ApplyRequest request = new ApplyRequest(RunOptions.NONE.replacing(Set.of(new NodeName("m1"))));
     assertThat(
             ControlMachine.run(
                 new ApplyOperation(user.cluster(), request), RunObserver.NONE, new StopSignal()))

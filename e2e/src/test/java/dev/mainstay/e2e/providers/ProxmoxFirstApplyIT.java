@@ -3,9 +3,9 @@ package dev.mainstay.e2e.providers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.cluster.providers.Provider;
-import dev.mainstay.cluster.providers.Server;
-import dev.mainstay.cluster.servers.ProviderTypes;
+import dev.mainstay.features.servers.ProviderTypes;
+import dev.mainstay.features.servers.providers.Provider;
+import dev.mainstay.features.servers.providers.Server;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.MachineSpec;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.mainstay.e2e.providers;
 
-import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.facts.NodeIdentity;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -155,7 +155,7 @@ final class SimulatedHosts implements Machines, Hosts {
     if (script.equals(Scripts.script("servers/disable-cloud-init"))) {
       withoutCloudInit.add(name);
     }
-    if (script.equals(Scripts.script("logins/source"))) {
+    if (script.equals(Scripts.script("servers/logins/source"))) {
       return "source " + SOURCE + "\n";
     }
     if (stored.isEmpty() || empty.contains(name)) {

@@ -5,15 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.bundle.BundleCache;
 import dev.mainstay.cluster.Features;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostsBlock;
-import dev.mainstay.cluster.hosts.HostsFile;
-import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostsBlock;
+import dev.mainstay.cluster.facts.HostsFile;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.NodeSetup;
 import dev.mainstay.cluster.hosts.files.HostFiles;
 import dev.mainstay.cluster.network.pods.NetworkManifests;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
+import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.stored.ClusterDescription;
@@ -50,7 +51,7 @@ final class ReplayedCluster {
   private static final String API_REQUESTS = Scripts.script("api/read");
   private static final Pattern PROBE_ID = Pattern.compile(" (\\d+),[a-z]+,");
   private static final String NOW = "@now@";
-  private static final String HOSTS_FILE = "@hosts-file@";
+  private static final String HOSTS_FILE = "@hosts-file@\n";
 
   private final ClusterSpec real;
   private final ClusterSpec large;
@@ -110,16 +111,15 @@ final class ReplayedCluster {
   }
 
   private String adapted(NodeSpec node, String recorded) {
-    if (recorded.contains("\nhosts-file ")) {
-      return observation(node, recorded);
+    if (recorded.contains("\nmachine-id ")) {
+      return value(observation(node, recorded), SERVING_CERTIFICATE, der -> withAddress(der, node));
     }
     if (recorded.contains("\nentries ")) {
       return recorded.replaceAll("\nentries \\d+", "\nentries " + (large.nodes().size() - 1));
     }
     return recorded.startsWith("nodes ") || recorded.contains("\nnodes ")
-        ? decoded(
-            decoded(withPeers(recorded), "nodes", this::nodes), "description", this::description)
-        : value(recorded, SERVING_CERTIFICATE, der -> withAddress(der, node));
+        ? value(value(withPeers(recorded), "nodes", this::nodes), "description", this::description)
+        : recorded;
   }
 
   /** Replaces the IPv4 address in a certificate. Mainstay does not check the signature. */
@@ -183,7 +183,7 @@ final class ReplayedCluster {
               "file " + there + " " + file.path() + "\n",
               "file " + file.sha256() + " " + file.path() + "\n");
       if (file.path().equals(NodeIdentity.PATH)) {
-        answer = decoded(answer, "node-json", _ -> file.content());
+        answer = withText(answer, file.path(), text(file.path(), file.content()));
       }
     }
     // All workers would have the same second address.
@@ -195,8 +195,8 @@ final class ReplayedCluster {
                 _ -> peer(node))
             .replaceFirst(
                 "(?m)^file \\w+(?= /etc/mainstay/wireguard-peers$)", "file " + peersDigest);
-    answer = decoded(answer, "settled", _ -> node.address() + "\n");
-    return value(value(answer, "clock", _ -> NOW), "hosts-file", _ -> HOSTS_FILE);
+    answer = withText(answer, NodeSetup.ADDRESS, text(NodeSetup.ADDRESS, node.address() + "\n"));
+    return withText(value(answer, "clock", _ -> NOW), "/etc/hosts", HOSTS_FILE);
   }
 
   /** As observe.sh prints it: without the block where the caller has that already. */
@@ -204,10 +204,14 @@ final class ReplayedCluster {
     HostsFile recorded = hostsFiles.getOrDefault(model(node).name().value(), new HostsFile(""));
     HostsFile file = recorded.withBlock(block, recorded.generation());
     if (!arguments.contains(block.lines().sha256())) {
-      return encode(file.text());
+      return text("/etc/hosts", file.text());
     }
     String[] around = file.frame().split("\uffff\n", -1);
-    return encode(around[0]) + " " + block.lines().sha256() + " " + encode(around[1]);
+    return text("before-hosts-block", around[0])
+        + "hosts-block "
+        + block.lines().sha256()
+        + " -\n"
+        + text("after-hosts-block", around[1]);
   }
 
   private String nodes(String recorded) {
@@ -242,11 +246,10 @@ final class ReplayedCluster {
     return ((ObjectNode) configMap).set("data", JSON.readTree(manifest).path("data")).toString();
   }
 
-  private static String decoded(String answer, String key, UnaryOperator<String> change) {
-    return value(
-        answer,
-        key,
-        base64 -> encode(change.apply(new String(Base64.getDecoder().decode(base64), UTF_8))));
+  /** Replaces the line that has the text called {@code name}. */
+  private static String withText(String answer, String name, String line) {
+    return answer.replaceFirst(
+        "(?m)^" + Pattern.quote("text $'" + name + "\\n") + ".*\n", Matcher.quoteReplacement(line));
   }
 
   private static String value(String answer, String key, UnaryOperator<String> change) {
@@ -260,5 +263,10 @@ final class ReplayedCluster {
 
   private static String encode(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+  }
+
+  /** The line of a report for a text without quotes or backslashes. */
+  private static String text(String name, String content) {
+    return "text $'" + (name + "\n" + content).replace("\n", "\\n") + "'\n";
   }
 }

@@ -36,12 +36,7 @@ public record AutopilotSpec(
    * @param mastersPerDay the same for masters, so that workers cannot use up their budget
    */
   public record Replace(Duration after, int perDay, int mastersPerDay) {
-    public static final Replace DEFAULT = new Replace(Duration.ofMinutes(15), 1);
-
-    /** With the same limit for masters as for workers. */
-    public Replace(Duration after, int perDay) {
-      this(after, perDay, perDay);
-    }
+    public static final Replace DEFAULT = new Replace(Duration.ofMinutes(15), 1, 1);
 
     /** How early planning starts, so that the plan is ready at the end of the waiting time. */
     public Duration lead() {
@@ -63,11 +58,6 @@ public record AutopilotSpec(
       Duration drainTimeout) {
     public static final Duration DEFAULT_DRAIN_TIMEOUT = Duration.ofMinutes(5);
     public static final Duration DEFAULT_RELEASE_AGE = Duration.ofDays(7);
-
-    /** With the default times. */
-    public Maintenance(Window window, boolean osUpdates, boolean patchesKubernetes) {
-      this(window, osUpdates, patchesKubernetes, DEFAULT_RELEASE_AGE, DEFAULT_DRAIN_TIMEOUT);
-    }
   }
 
   public boolean isOff() {

@@ -24,8 +24,12 @@ import java.util.stream.Stream;
  * Reads the flags of kube-apiserver. A flag that takes a file refers to a file on the control
  * machine, relative to the cluster file, and Mainstay copies that file to the masters. A path in a
  * directory that kubeadm mounts into the API server refers to a file on the masters instead.
+ *
+ * @param path finds what a text in the cluster file names on this machine
+ * @param readsFiles whether the cluster file lies on this machine; else the files it names do not
  */
-public final class ApiServerFlags {
+public record ApiServerFlags(
+    YamlFile yaml, Function<String, Path> path, boolean readsFiles, List<HostVolume> volumes) {
   /** Where a master has the files. */
   public static final String FOLDER = "/etc/mainstay/apiserver";
 
@@ -84,25 +88,6 @@ public final class ApiServerFlags {
           "caBundle|clientCert|clientKey");
 
   private static final long MOST_BYTES = 256 * 1024;
-
-  private final YamlFile yaml;
-  private final Function<String, Path> path;
-  private final boolean readsFiles;
-  private final List<HostVolume> volumes;
-
-  /**
-   * Reads nothing yet.
-   *
-   * @param path finds what a text in the cluster file names on this machine
-   * @param readsFiles whether the cluster file lies on this machine; else the files it names do not
-   */
-  public ApiServerFlags(
-      YamlFile yaml, Function<String, Path> path, boolean readsFiles, List<HostVolume> volumes) {
-    this.volumes = volumes;
-    this.yaml = yaml;
-    this.path = path;
-    this.readsFiles = readsFiles;
-  }
 
   /** Where a master has the file of {@code flag}. */
   public static String path(String flag) {

@@ -2,16 +2,11 @@ package dev.mainstay.model.components;
 
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.KubernetesVersion;
+import dev.mainstay.model.ResourceText;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -94,20 +89,12 @@ public final class ConfigurationFields {
 
   private static Map<String, Field> fields(String file) {
     Map<String, Field> fields = new TreeMap<>();
-    try (InputStream in = ConfigurationFields.class.getResourceAsStream(file)) {
-      if (in == null) {
-        throw new IllegalStateException(file + " is missing");
-      }
-      new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))
-          .lines()
-          .map(line -> line.split(" ", -1))
-          .forEach(words ->
-              fields.put(
-                  words[0],
-                  new Field(words[1], words.length > 2 ? Integer.parseInt(words[2]) : 0)));
-    } catch (IOException broken) {
-      throw new UncheckedIOException(broken);
-    }
+    ResourceText.of(ConfigurationFields.class, file)
+        .lines()
+        .map(line -> line.split(" ", -1))
+        .forEach(words ->
+            fields.put(
+                words[0], new Field(words[1], words.length > 2 ? Integer.parseInt(words[2]) : 0)));
     return fields;
   }
 
@@ -223,7 +210,7 @@ public final class ConfigurationFields {
     Optional<Object> read =
         switch (type) {
           case "string" -> isNothing ? Optional.of(text) : yaml.text(value).map(Object.class::cast);
-          case "time" -> Optional.<Object>of(text).filter(its -> TIME.matcher(text).matches());
+          case "time" -> matching(text, TIME);
           case "bool" ->
               TRUE.matcher(text).matches()
                   ? Optional.of(true)
@@ -237,20 +224,19 @@ public final class ConfigurationFields {
                       Optional.<Object>of(text)
                           .filter(its -> DECIMAL.matcher(text.toLowerCase(Locale.ROOT)).matches())
                           .map(number -> Double.valueOf(text)));
-          case "duration" ->
-              Optional.<Object>of(text).filter(its -> DURATION.matcher(text).matches());
+          case "duration" -> matching(text, DURATION);
           // nanoseconds, or a duration
-          case "timeormetaduration" ->
-              whole(text)
-                  .or(() ->
-                      Optional.<Object>of(text).filter(its -> DURATION.matcher(text).matches()));
+          case "timeormetaduration" -> whole(text).or(() -> matching(text, DURATION));
           case "quantity", "quantityvalue" ->
               (scalar.isPlain() ? whole(text) : Optional.<Object>empty())
-                  .or(() ->
-                      Optional.<Object>of(text).filter(its -> QUANTITY.matcher(text).matches()));
+                  .or(() -> matching(text, QUANTITY));
           default -> throw new IllegalStateException(component.file() + " has a type " + type);
         };
     return read.isPresent() ? read : wrong(value, type);
+  }
+
+  private static Optional<Object> matching(String text, Pattern form) {
+    return form.matcher(text).matches() ? Optional.of(text) : Optional.empty();
   }
 
   private Optional<Object> wrong(Value value, String type) {

@@ -5,6 +5,7 @@ import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.Profile;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The component settings that each {@link Profile} implies. */
@@ -71,7 +72,9 @@ public final class ProfileSettings {
             Map.of(),
             ComponentSettings.ContainerdSettings.NONE,
             Map.of(),
-            Map.of(Controller.MANAGER, noProfiling, Controller.SCHEDULER, noProfiling)));
+            Map.of(Controller.MANAGER, noProfiling, Controller.SCHEDULER, noProfiling),
+            List.of(),
+            Map.of()));
   }
 
   /** Whether the user's kubelet settings leave the serving certificate to the cluster CA. */

@@ -22,11 +22,8 @@ public record FailoverSpec(
     Duration evictAfter,
     Optional<Fence> fence) {
   public static final FailoverSpec DEFAULT =
-      new FailoverSpec(Optional.empty(), Duration.ofSeconds(30), Optional.empty());
-
-  public FailoverSpec(Optional<Boolean> fast, Duration evictAfter, Optional<Fence> fence) {
-    this(fast, Optional.empty(), evictAfter, fence);
-  }
+      new FailoverSpec(
+          Optional.empty(), Optional.empty(), Duration.ofSeconds(30), Optional.empty());
 
   /**
    * The user's script that powers a machine off, and its environment variables.
@@ -35,10 +32,6 @@ public record FailoverSpec(
    */
   public record Fence(Path script, Map<String, SecretSource> env, int maxNodes) {
     public static final int DEFAULT_MAX_NODES = 1;
-
-    public Fence(Path script, Map<String, SecretSource> env) {
-      this(script, env, DEFAULT_MAX_NODES);
-    }
 
     public Fence {
       env = Collections.unmodifiableMap(new TreeMap<>(env));

@@ -126,10 +126,10 @@ record AddonSourceReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, Net
     Optional<URI> registry = repository.filter(url -> url.getScheme().equals("oci"));
     String name =
         registry.map(url -> url.toString().replaceFirst("/*$", "/")).orElse("") + text.get();
-    Optional<UpstreamSpec.Login> login = fields.login(addon, entries);
+    Optional<UpstreamSpec.Login> login = fields.login(addon, entries, "REGISTRY_PASSWORD");
     Optional<Path> ca = entries.get("ca").flatMap(fields::file);
-    return fields
-        .required(addon, entries, "version", "1.2.0")
+    return entries
+        .required(addon, "version", "1.2.0")
         .flatMap(this::version)
         .map(version ->
             new AddonSource.RemoteChart(
@@ -137,16 +137,12 @@ record AddonSourceReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, Net
   }
 
   private Optional<String> version(Value value) {
-    Optional<String> text = yaml.text(value);
-    if (text.isPresent() && !EXACT_VERSION.matcher(text.get()).matches()) {
-      yaml.error(
-          ClusterFileError.INVALID_VERSION,
-          value,
-          "\"" + text.get() + "\" is not an exact chart version",
-          "Specify all three numbers, such as 1.2.0. Version ranges are not supported.");
-      return Optional.empty();
-    }
-    return text;
+    return yaml.text(
+        value,
+        EXACT_VERSION.asMatchPredicate(),
+        ClusterFileError.INVALID_VERSION,
+        text -> "\"" + text + "\" is not an exact chart version",
+        "Specify all three numbers, such as 1.2.0. Version ranges are not supported.");
   }
 
   private Optional<AddonSource> manifestList(Value value) {
@@ -173,11 +169,9 @@ record AddonSourceReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, Net
     Section entries = Section.of(yaml, value, AddonKeys.DOWNLOAD);
     String example = "https://example.com/web.yaml";
     Optional<URI> url =
-        fields
-            .required(value, entries, "url", example)
-            .flatMap(it -> fields.url(it, "https?", example));
-    return fields
-        .required(value, entries, "sha256", "DIGEST")
+        entries.required(value, "url", example).flatMap(it -> fields.url(it, "https?", example));
+    return entries
+        .required(value, "sha256", "DIGEST")
         .flatMap(_ -> entries.text("sha256"))
         .flatMap(digest ->
             url.map(it -> new AddonSource.RemoteManifests(it, digest.toLowerCase(Locale.ROOT))));
@@ -185,8 +179,7 @@ record AddonSourceReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, Net
 
   private List<AddressRange> addresses(Value addon, Section entries) {
     List<AddressRange> ranges = new ArrayList<>();
-    Optional<Value> list =
-        fields.required(addon, entries, "addresses", "[192.0.2.100-192.0.2.120]");
+    Optional<Value> list = entries.required(addon, "addresses", "[192.0.2.100-192.0.2.120]");
     if (list.isPresent()
         && list.get().node() instanceof SequenceNode items
         && items.getValue().isEmpty()) {
@@ -197,16 +190,14 @@ record AddonSourceReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, Net
           "Add at least one address range.");
     }
     for (Value item : list.map(yaml::items).orElse(List.of())) {
-      Optional<String> text = yaml.text(item);
-      Optional<AddressRange> range = text.flatMap(AddressRange::parse);
-      if (text.isPresent() && range.isEmpty()) {
-        yaml.error(
-            ClusterFileError.INVALID_ADDRESS,
-            item,
-            "\"" + text.get() + "\" is not an address range",
-            "Use one address, a network in CIDR notation, or FIRST-LAST with two complete addresses"
-                + " and the lower one first.");
-      }
+      Optional<AddressRange> range =
+          yaml.parsed(
+              item,
+              AddressRange::parse,
+              ClusterFileError.INVALID_ADDRESS,
+              text -> "\"" + text + "\" is not an address range",
+              "Use one address, a network in CIDR notation, or FIRST-LAST with two complete"
+                  + " addresses and the lower one first.");
       range
           .flatMap(it -> conflict(it, ranges))
           .ifPresent(other ->

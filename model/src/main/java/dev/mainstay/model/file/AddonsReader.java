@@ -4,7 +4,6 @@ import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ChartValues;
 import dev.mainstay.model.ClusterFileError;
-import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.ImageSource;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeName;
@@ -72,9 +71,7 @@ record AddonsReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, NetworkS
     String namespace = entries.text("namespace").orElse(AddonSpec.DEFAULT_NAMESPACE);
     ChartValues values = values(entries);
     List<ImageSource> images =
-        entries.get("images").map(yaml::items).orElse(List.of()).stream()
-            .flatMap(item -> image(item).stream())
-            .toList();
+        entries.items("images").stream().flatMap(item -> image(item).stream()).toList();
     boolean isAwaited = entries.bool("wait").orElse(true);
     Duration timeout = timeout(entries);
     boolean ignoreDrift = entries.bool("ignoreDrift").orElse(false);
@@ -185,9 +182,9 @@ record AddonsReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, NetworkS
   private Optional<ImageSource> image(Value value) {
     if (value.node() instanceof MappingNode) {
       Section entries = Section.of(yaml, value, AddonKeys.PRIVATE_IMAGE);
-      Optional<UpstreamSpec.Login> login = fields.login(value, entries);
-      return fields
-          .required(value, entries, "image", "registry.example.com/web:1.2")
+      Optional<UpstreamSpec.Login> login = fields.login(value, entries, "REGISTRY_PASSWORD");
+      return entries
+          .required(value, "image", "registry.example.com/web:1.2")
           .flatMap(this::reference)
           .map(reference -> new ImageSource.Reference(reference, login));
     }
@@ -200,31 +197,22 @@ record AddonsReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, NetworkS
   }
 
   private Optional<String> reference(Value value) {
-    Optional<String> text = yaml.text(value);
-    if (text.isPresent() && !IMAGE.matcher(text.get()).matches()) {
-      yaml.error(
-          ClusterFileError.INVALID_VALUE,
-          value,
-          "is not an image reference with a tag or a digest",
-          "Use a reference such as nginx:1.29. The name of an image archive must end in .tar,"
-              + " .tar.gz or .tgz.");
-      return Optional.empty();
-    }
-    return text;
+    return yaml.text(
+        value,
+        IMAGE.asMatchPredicate(),
+        ClusterFileError.INVALID_VALUE,
+        _ -> "is not an image reference with a tag or a digest",
+        "Use a reference such as nginx:1.29. The name of an image archive must end in .tar,"
+            + " .tar.gz or .tgz.");
   }
 
   private Duration timeout(Section entries) {
-    Optional<String> text = entries.text("timeout");
-    Optional<Duration> timeout =
-        text.flatMap(GoDuration::parse)
-            .filter(it -> it.isPositive() && it.compareTo(MAX_TIMEOUT) <= 0);
-    if (text.isPresent() && timeout.isEmpty()) {
-      yaml.error(
-          ClusterFileError.INVALID_DURATION,
-          entries.get("timeout").orElseThrow(),
-          "must be between 1s and 24h",
-          "Use a value such as 90s or 15m.");
-    }
-    return timeout.orElse(AddonSpec.DEFAULT_TIMEOUT);
+    return entries
+        .duration(
+            "timeout",
+            time -> time.isPositive() && time.compareTo(MAX_TIMEOUT) <= 0,
+            _ -> "must be between 1s and 24h",
+            "Use a value such as 90s or 15m.")
+        .orElse(AddonSpec.DEFAULT_TIMEOUT);
   }
 }

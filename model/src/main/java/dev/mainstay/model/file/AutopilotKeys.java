@@ -129,20 +129,19 @@ public final class AutopilotKeys {
                   + " off.")
           .example("autopilot:\n  addresses: {search: [192.0.2.0/24]}")
           .onChange("Autopilot uses the new value after `mainstay apply`.")
-          .readWithFiles(
-              AutopilotSpec.OFF, AutopilotKeys::read, autopilot -> Key.write(KEYS, autopilot));
+          .readAs(AutopilotSpec.OFF, AutopilotKeys::read, autopilot -> Key.write(KEYS, autopilot));
 
   private AutopilotKeys() {}
 
-  private static Optional<AutopilotSpec> read(Section top, Fields fields) {
-    Section parts = top.section("autopilot");
+  private static Optional<AutopilotSpec> read(Section top, String name) {
+    Section parts = top.section(name);
     return Optional.of(
         new AutopilotSpec(
             parts.get("addresses").map(_ -> addresses(parts.section("addresses"))),
             parts.get("replace").map(_ -> replace(parts.section("replace"))),
             parts
                 .get("maintenance")
-                .flatMap(mapping -> maintenance(mapping, parts.section("maintenance"), fields))));
+                .flatMap(mapping -> maintenance(mapping, parts.section("maintenance")))));
   }
 
   private static Addresses addresses(Section keys) {
@@ -173,17 +172,11 @@ public final class AutopilotKeys {
 
   /** Empty if the key is missing or invalid. */
   private static Optional<Duration> waitingTime(Section keys, String key, String longerThan) {
-    Optional<String> text = keys.text(key);
-    Optional<Duration> valid =
-        text.flatMap(GoDuration::parse).filter(time -> time.compareTo(SHORTEST) >= 0);
-    if (text.isPresent() && valid.isEmpty()) {
-      keys.error(
-          ClusterFileError.INVALID_DURATION,
-          key,
-          "must be from 30s to 100 years, not " + text.get(),
-          "Choose a time that is longer than " + longerThan + ", such as 15m.");
-    }
-    return valid;
+    return keys.duration(
+        key,
+        time -> time.compareTo(SHORTEST) >= 0,
+        text -> "must be from 30s to 100 years, not " + text,
+        "Choose a time that is longer than " + longerThan + ", such as 15m.");
   }
 
   private static Replace replace(Section keys) {
@@ -193,10 +186,9 @@ public final class AutopilotKeys {
         after.orElse(Replace.DEFAULT.after()), perDay, keys.number("mastersPerDay").orElse(perDay));
   }
 
-  private static Optional<Maintenance> maintenance(
-      YamlFile.Value mapping, Section keys, Fields fields) {
+  private static Optional<Maintenance> maintenance(YamlFile.Value mapping, Section keys) {
     Optional<String> text =
-        fields.required(mapping, keys, "window", WINDOW).flatMap(_ -> keys.text("window"));
+        keys.required(mapping, "window", WINDOW).flatMap(_ -> keys.text("window"));
     Optional<Window> window = text.flatMap(Window::parse);
     if (text.isPresent() && window.isEmpty()) {
       keys.error(
@@ -215,15 +207,11 @@ public final class AutopilotKeys {
   }
 
   private static Duration minimumReleaseAge(Section keys) {
-    Optional<String> text = keys.text("minimumReleaseAge");
-    Optional<Duration> age = text.flatMap(GoDuration::parse);
-    if (text.isPresent() && age.isEmpty()) {
-      keys.error(
-          ClusterFileError.INVALID_DURATION,
-          "minimumReleaseAge",
-          GoDuration.whyInvalid(text.get()),
-          "Write a time such as 7d, or 0s to install each release immediately.");
-    }
-    return age.orElse(Maintenance.DEFAULT_RELEASE_AGE);
+    return keys.duration(
+            "minimumReleaseAge",
+            _ -> true,
+            GoDuration::whyInvalid,
+            "Write a time such as 7d, or 0s to install each release immediately.")
+        .orElse(Maintenance.DEFAULT_RELEASE_AGE);
   }
 }

@@ -2,12 +2,10 @@ package dev.mainstay.model.file;
 
 import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.ClusterFileError;
-import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +14,7 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** Reads {@code etcd.backup.recipient} and the {@code s3} sections. */
-record BackupReader(YamlFile yaml, References references) {
+record BackupReader(YamlFile yaml, Fields fields) {
   private static final Pattern URL =
       Pattern.compile("https?://[^/?#]+(/(?!\\.\\.?(/|$))[\\w.-]+)+");
 
@@ -30,8 +28,7 @@ record BackupReader(YamlFile yaml, References references) {
   /** The valid recipients in the section {@code backup}. */
   List<String> recipients(Section backup) {
     return backup.get("recipient").stream()
-        .flatMap(value ->
-            (value.node() instanceof SequenceNode ? yaml.items(value) : List.of(value)).stream())
+        .flatMap(value -> fields.oneOrMore(value).stream())
         .flatMap(value -> recipient(value).stream())
         .distinct()
         .toList();
@@ -39,19 +36,16 @@ record BackupReader(YamlFile yaml, References references) {
 
   /** A problem does not quote the text, because it may be a private key. */
   private Optional<String> recipient(Value value) {
-    Optional<String> text = yaml.text(value);
-    if (text.isEmpty() || isRecipient(text.get())) {
-      return text;
-    }
-    yaml.error(
-        ClusterFileError.INVALID_BACKUP_RECIPIENT,
+    return yaml.text(
         value,
-        text.get().startsWith("AGE-SECRET-KEY-")
-            ? "is a private key, which does not belong in the cluster file"
-            : "is not an age public key, or contains a typo",
+        BackupReader::isRecipient,
+        ClusterFileError.INVALID_BACKUP_RECIPIENT,
+        text ->
+            text.startsWith("AGE-SECRET-KEY-")
+                ? "is a private key, which does not belong in the cluster file"
+                : "is not an age public key, or contains a typo",
         "Use the public key that `age-keygen -y KEY_FILE` prints: `age1` followed by 58 letters and"
             + " digits.");
-    return Optional.empty();
   }
 
   /** Verifies the checksum too: nobody could decrypt a backup for a mistyped key. */
@@ -101,12 +95,11 @@ record BackupReader(YamlFile yaml, References references) {
             "Add the key, for example `s3: " + EtcdKeys.S3_EXAMPLE + "`.");
       }
     }
-    SecretReader secrets = new SecretReader(yaml, references);
     Optional<URI> url = s3.get("url").flatMap(this::url);
-    Optional<SecretSource> accessKey = s3.get("accessKey").flatMap(secrets::read);
-    Optional<SecretSource> secretKey = s3.get("secretKey").flatMap(secrets::read);
+    Optional<SecretSource> accessKey = s3.get("accessKey").flatMap(fields::secret);
+    Optional<SecretSource> secretKey = s3.get("secretKey").flatMap(fields::secret);
     Optional<String> region = s3.text("region");
-    Optional<Path> ca = s3.text("ca").map(references::file);
+    Optional<Path> ca = s3.text("ca").map(fields.references()::file);
     return url.isEmpty() || accessKey.isEmpty() || secretKey.isEmpty()
         ? Optional.empty()
         : Optional.of(new BucketSpec(url.get(), accessKey.get(), secretKey.get(), region, ca));
@@ -130,7 +123,7 @@ record BackupReader(YamlFile yaml, References references) {
           "Use the keys `accessKey` and `secretKey` instead.");
       return Optional.empty();
     }
-    Optional<URI> url = parse(text.get());
+    Optional<URI> url = text.filter(URL.asMatchPredicate()).flatMap(Fields::parseUrl);
     if (url.isEmpty()) {
       yaml.error(
           ClusterFileError.INVALID_URL,
@@ -140,15 +133,5 @@ record BackupReader(YamlFile yaml, References references) {
               + " digits, dots, hyphens and underscores.");
     }
     return url;
-  }
-
-  private static Optional<URI> parse(String text) {
-    try {
-      return Optional.of(new URI(text))
-          .filter(url -> URL.matcher(text).matches())
-          .filter(url -> url.getHost() != null && url.getPort() <= 65535);
-    } catch (URISyntaxException malformed) {
-      return Optional.empty();
-    }
   }
 }

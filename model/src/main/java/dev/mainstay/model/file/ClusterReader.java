@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.CertificateSpec;
+import dev.mainstay.model.ClusterFile.Decoded;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.ClusterSpec;
@@ -42,7 +43,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,9 +75,6 @@ public final class ClusterReader {
    */
   private record Source(String text, Path file, References references, boolean isOnDisk) {}
 
-  /** The cluster, if none of the problems is an error. */
-  public record Result(Optional<ClusterSpec> spec, List<Problem> problems) {}
-
   private ClusterReader(
       YamlFile yaml, YamlFile componentYaml, Source source, NamedAddresses named) {
     this.yaml = yaml;
@@ -91,13 +88,13 @@ public final class ClusterReader {
    *
    * @param mustResolve whether a node name without an address is an error or only a warning
    */
-  public static Result read(
+  public static Decoded read(
       Path file, References references, NameResolver resolver, boolean mustResolve) {
     try {
       return YamlText.read(file, FileLimits.MAX_BYTES)
           .map(text -> decode(new Source(text, file, references, true), resolver, mustResolve))
           .orElseGet(() ->
-              new Result(
+              new Decoded(
                   Optional.empty(),
                   List.of(
                       Problem.error(
@@ -127,13 +124,13 @@ public final class ClusterReader {
   }
 
   /** Reads {@code text} without checking the files that it refers to. */
-  public static Result decode(String text, Path file, Path home) {
+  public static Decoded decode(String text, Path file, Path home) {
     return decode(
         new Source(text, file, References.local(file, home), false), NameResolver.SYSTEM, true);
   }
 
-  private static Result decode(Source source, NameResolver resolver, boolean mustResolve) {
-    Result written = decode(source, NamedAddresses.UNRESOLVED);
+  private static Decoded decode(Source source, NameResolver resolver, boolean mustResolve) {
+    Decoded written = decode(source, NamedAddresses.UNRESOLVED);
     if (written.spec().isEmpty()) {
       return withStrayCharacters(source, written);
     }
@@ -147,25 +144,25 @@ public final class ClusterReader {
   }
 
   /** The problems of a file with errors, explained by its stray characters where those matter. */
-  private static Result withStrayCharacters(Source source, Result written) {
+  private static Decoded withStrayCharacters(Source source, Decoded written) {
     if (source.text().chars().allMatch(character -> character < 0x80)) {
       return written;
     }
     StrayCharacters stray = StrayCharacters.in(source.file().toString(), source.text());
-    Result meant =
+    Decoded meant =
         decode(
             new Source(stray.meant(), source.file(), source.references(), source.isOnDisk()),
             NamedAddresses.UNRESOLVED);
     if (meant.problems().equals(written.problems())) {
       return written;
     }
-    return new Result(
+    return new Decoded(
         Optional.empty(),
         YamlFile.inLineOrder(
             Stream.concat(stray.problems().stream(), meant.problems().stream()).toList()));
   }
 
-  private static Result decode(Source source, NamedAddresses named) {
+  private static Decoded decode(Source source, NamedAddresses named) {
     YamlFile yaml = new YamlFile(source.file().toString());
     return new ClusterReader(yaml, yaml, source, named)
         .decode(new NodeFiles(yaml, source.references()::file)::expand);
@@ -189,10 +186,10 @@ public final class ClusterReader {
         .filter(spec -> NamedAddresses.queries(spec).isEmpty());
   }
 
-  private Result decode(UnaryOperator<Section> nodeFiles) {
+  private Decoded decode(UnaryOperator<Section> nodeFiles) {
     Optional<ClusterSpec> spec = yaml.parse(source.text()).flatMap(top -> cluster(top, nodeFiles));
     boolean sound = yaml.problems().stream().noneMatch(Problem::isError);
-    return new Result(sound ? spec : Optional.empty(), YamlFile.inLineOrder(yaml.problems()));
+    return new Decoded(sound ? spec : Optional.empty(), YamlFile.inLineOrder(yaml.problems()));
   }
 
   private Optional<ClusterSpec> cluster(Value top, UnaryOperator<Section> nodeFiles) {
@@ -211,16 +208,17 @@ public final class ClusterReader {
     required(top, entries, "masters");
     NodesReader.Machines machines = nodesReader.read(entries);
     List<NodeSpec> listed = machines.nodes();
+    Fields fields = new Fields(yaml, source.references(), source.isOnDisk());
     Section networkEntries = entries.section("network");
     NetworkSpec network =
-        new NetworkReader(yaml, this::path, source.isOnDisk(), nodeValues)
+        new NetworkReader(yaml, source.references()::file, source.isOnDisk(), nodeValues)
             .read(entries, networkEntries, listed);
     ManagedSettings managed = new ManagedSettings(name.map(ClusterName::value).orElse(""), network);
-    EtcdReader.Etcd etcd = new EtcdReader(yaml, managed.etcd(), source.references()).read(entries);
+    EtcdReader.Etcd etcd =
+        new EtcdReader(yaml, managed.etcd(), new BackupReader(yaml, fields)).read(entries);
     ComponentSettings settings =
-        new SettingsReader(yaml, componentYaml, source.references(), source.isOnDisk(), managed)
+        new SettingsReader(yaml, componentYaml, fields, managed)
             .read(entries, version, etcd.flags());
-    Fields fields = new Fields(yaml, source.references(), source.isOnDisk());
     PoolsReader poolsReader = new PoolsReader(yaml, componentYaml, fields, version, managed);
     Map<String, PoolSpec> pools = poolsReader.pools(entries);
     List<NodeSpec> nodes =
@@ -238,7 +236,7 @@ public final class ClusterReader {
     warnOfTooManyPods(entries, network, settings);
     CertificateSpec certificates = certificates(entries);
     UpgradeSpec upgrade = upgrade(entries);
-    DeliverySpec delivery = new DeliveryReader(yaml, source.references()).read(entries);
+    DeliverySpec delivery = new DeliveryReader(yaml, fields).read(entries);
     SecuritySpec security = new SecurityReader(yaml).read(entries, secrets);
     List<AddonSpec> addons = new AddonsReader(yaml, fields, nodes, network).read(entries);
     EndpointSpec endpoints = new EndpointKeys(yaml, nodes, network, addons).read(entries);
@@ -248,18 +246,14 @@ public final class ClusterReader {
             .toList();
     List<NodeSpec> all = Stream.concat(nodes.stream(), spares.stream()).toList();
     nodesReader.refuseLoopback(all);
-    NodeNaming naming =
-        entries.text("nodeNames").filter("short"::equals).isPresent()
-            ? NodeNaming.SHORT
-            : NodeNaming.FULL;
+    NodeNaming naming = entries.choice("nodeNames", NodeNaming.values()).orElse(NodeNaming.FULL);
     Optional<String> adopt = entries.text("adopt").map(text -> text.replace("sha256:", ""));
     domain
         .filter(_ -> naming == NodeNaming.FULL)
         .ifPresent(its -> nodesReader.refuseLongNames(all, its));
     GroupsReader groups = nodesReader.groups();
     NodeGroups provided =
-        new ProviderReader(yaml, fields, source.references())
-            .read(entries, groups.among(nodes), features);
+        new ProviderReader(yaml, fields).read(entries, groups.among(nodes), features);
     List<NodeSpec> members = nodes.stream().filter(node -> !groups.isGroup(node)).toList();
     // A stored configuration has an ID, and lists the members of its groups.
     if (source.isOnDisk()
@@ -323,16 +317,14 @@ public final class ClusterReader {
   }
 
   private Optional<Domain> domain(Value value) {
-    Optional<String> text = yaml.text(value);
-    if (text.isPresent() && !Domain.isValid(text.get())) {
-      yaml.error(
-          ClusterFileError.INVALID_NAME,
-          value,
-          "\"" + text.get() + "\" cannot be the DNS domain of nodes",
-          "Use a domain such as demo.internal.");
-      return Optional.empty();
-    }
-    if (text.isPresent() && Domain.isOfServices(text.get())) {
+    Optional<String> name =
+        yaml.text(
+            value,
+            Domain::isValid,
+            ClusterFileError.INVALID_NAME,
+            text -> "\"" + text + "\" cannot be the DNS domain of nodes",
+            "Use a domain such as demo.internal.");
+    if (name.isPresent() && Domain.isOfServices(name.get())) {
       yaml.warning(
           ClusterFileError.DOMAIN_CONFLICTS_WITH_SERVICES,
           value,
@@ -340,7 +332,7 @@ public final class ClusterReader {
               + " names in that domain",
           "For a new cluster, choose another domain, such as demo.internal.");
     }
-    return text.map(Domain::new);
+    return name.map(Domain::new);
   }
 
   private Optional<KubernetesVersion> version(Value value) {
@@ -376,10 +368,6 @@ public final class ClusterReader {
       return Optional.empty();
     }
     return version;
-  }
-
-  private Path path(String text) {
-    return source.references().file(text);
   }
 
   /** The key's own reader reports an invalid value. */
@@ -427,23 +415,8 @@ public final class ClusterReader {
                   "certificates would be valid for longer than the CAs that sign them",
                   "Set caValidity to a longer duration than validity."));
     }
-    List<String> names = new ArrayList<>();
-    for (Value list : its.get("certSANs").stream().toList()) {
-      for (Value item : yaml.items(list)) {
-        yaml.text(item)
-            .ifPresent(text -> {
-              if (Address.parse(text).isEmpty()
-                  && !HostNames.isDnsName(text.replaceFirst("^\\*\\.", ""))) {
-                yaml.error(
-                    ClusterFileError.INVALID_ADDRESS,
-                    item,
-                    "\"" + text + "\" is not a DNS name or an IP address",
-                    "Use a lower-case name without a port, such as k8s.example.com.");
-              }
-              names.add(text);
-            });
-      }
-    }
+    List<String> names =
+        its.items("certSANs").stream().flatMap(item -> alternativeName(item).stream()).toList();
     boolean isManual = its.text("renewal").filter("manual"::equals).isPresent();
     return new CertificateSpec(
         validity,
@@ -452,21 +425,29 @@ public final class ClusterReader {
         isManual ? CertificateSpec.Renewal.MANUAL : CertificateSpec.Renewal.AUTOMATIC);
   }
 
+  private Optional<String> alternativeName(Value value) {
+    return yaml.text(
+        value,
+        text ->
+            Address.parse(text).isPresent()
+                || HostNames.isDnsName(text.replaceFirst("^\\*\\.", "")),
+        ClusterFileError.INVALID_ADDRESS,
+        text -> "\"" + text + "\" is not a DNS name or an IP address",
+        "Use a lower-case name without a port, such as k8s.example.com.");
+  }
+
   private UpgradeSpec upgrade(Section entries) {
-    Optional<Value> value = entries.section("upgrade").get("maxUnavailable");
-    Optional<String> text = value.flatMap(yaml::text);
-    if (text.isEmpty()) {
-      return UpgradeSpec.DEFAULT;
-    }
-    if (!UpgradeSpec.isValid(text.get())) {
-      yaml.error(
-          ClusterFileError.INVALID_VALUE,
-          value.orElseThrow(),
-          "\"" + text.get() + "\" is not a valid number or percentage of workers",
-          "Use a number of at least 1, or a percentage such as 10%.");
-      return UpgradeSpec.DEFAULT;
-    }
-    return new UpgradeSpec(text.get());
+    Optional<Value> limit = entries.section("upgrade").get("maxUnavailable");
+    return limit
+        .flatMap(value ->
+            yaml.text(
+                value,
+                UpgradeSpec::isValid,
+                ClusterFileError.INVALID_VALUE,
+                text -> "\"" + text + "\" is not a valid number or percentage of workers",
+                "Use a number of at least 1, or a percentage such as 10%."))
+        .map(UpgradeSpec::new)
+        .orElse(UpgradeSpec.DEFAULT);
   }
 
   private Duration validity(Section its, String key, Duration fallback) {

@@ -9,7 +9,6 @@ import dev.mainstay.model.RuntimeSpec;
 import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -60,7 +59,7 @@ record ContainerdReader(YamlFile yaml, Fields fields) {
     Optional<SecretSource> key = entries.get("clientKey").flatMap(fields::secret);
     return new RegistrySpec(
         entries.get("ca").flatMap(fields::file),
-        fields.login(value, entries),
+        fields.login(value, entries, "REGISTRY_PASSWORD"),
         entries
             .get("clientCert")
             .flatMap(fields::file)
@@ -94,23 +93,18 @@ record ContainerdReader(YamlFile yaml, Fields fields) {
           "Set url to a value such as http://proxy.example.com:3128.");
       return Optional.empty();
     }
-    List<String> except = new ArrayList<>();
-    for (Value list : its.get("except").stream().toList()) {
-      for (Value item : yaml.items(list)) {
-        yaml.text(item)
-            .ifPresent(text -> {
-              if (!text.matches("[A-Za-z0-9.*:/_-]+")) {
-                yaml.error(
-                    ClusterFileError.INVALID_ADDRESS,
-                    item,
-                    "\"" + text + "\" is not a host, a domain or a network",
-                    "Use a value such as registry.example.com, .example.com or 192.0.2.0/24.");
-              }
-              except.add(text);
-            });
-      }
-    }
+    List<String> except =
+        its.items("except").stream().flatMap(item -> exception(item).stream()).toList();
     return Optional.of(new ComponentSettings.Proxy(url.get(), except));
+  }
+
+  private Optional<String> exception(Value value) {
+    return yaml.text(
+        value,
+        text -> text.matches("[A-Za-z0-9.*:/_-]+"),
+        ClusterFileError.INVALID_ADDRESS,
+        text -> "\"" + text + "\" is not a host, a domain or a network",
+        "Use a value such as registry.example.com, .example.com or 192.0.2.0/24.");
   }
 
   /** The registry names a folder on the host, and URLs stand in a file there. */
@@ -123,18 +117,15 @@ record ContainerdReader(YamlFile yaml, Fields fields) {
           "Use a host such as docker.io or registry.example.com:5000, or _default for all other"
               + " registries.");
     }
-    List<String> mirrors = new ArrayList<>();
-    for (Value url : yaml.items(urls)) {
-      Optional<String> text = yaml.text(url);
-      text.filter(ContainerdKeys.MIRROR.asMatchPredicate().negate())
-          .ifPresent(_ ->
-              yaml.error(
-                  ClusterFileError.INVALID_URL,
-                  url,
-                  "is not the URL of a mirror",
-                  "Use a URL such as https://mirror.example.com."));
-      text.ifPresent(mirrors::add);
-    }
-    return mirrors;
+    return yaml.items(urls).stream().flatMap(url -> mirror(url).stream()).toList();
+  }
+
+  private Optional<String> mirror(Value value) {
+    return yaml.text(
+        value,
+        ContainerdKeys.MIRROR.asMatchPredicate(),
+        ClusterFileError.INVALID_URL,
+        _ -> "is not the URL of a mirror",
+        "Use a URL such as https://mirror.example.com.");
   }
 }

@@ -9,7 +9,6 @@ import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.UpstreamSpec;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Declares {@code delivery}, {@code artifactMirror} and the {@code upstream} keys. */
 final class DeliveryKeys {
@@ -52,8 +51,7 @@ final class DeliveryKeys {
   static final Key<ClusterSpec> DELIVERY =
       key(
               "delivery",
-              Type.choice(
-                  Stream.of(DeliverySpec.Mode.values()).map(DeliverySpec.Mode::word).toList()),
+              Type.choice(DeliverySpec.Mode.values()),
               """
               The method that Mainstay uses to deliver Kubernetes binaries and images (artifacts) to the hosts.
 

@@ -6,16 +6,14 @@ import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.DeliverySpec;
 import dev.mainstay.model.DeliverySpec.Mode;
 import dev.mainstay.model.Message;
-import dev.mainstay.model.References;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads {@code delivery}, {@code artifactMirror} and {@code upstream}. */
-final class DeliveryReader {
+record DeliveryReader(YamlFile yaml, Fields fields) {
   // names of files are appended to it, so it has neither query nor fragment
   private static final Pattern URL =
       Pattern.compile(
@@ -23,23 +21,11 @@ final class DeliveryReader {
               + "([\\w.-]+|\\[[\\p{XDigit}:.]+])(:(?<port>\\d{1,5}))?"
               + "(/[!-~&&[^\"\\\\?#@]]*)?");
 
-  private final YamlFile yaml;
-  private final UpstreamReader upstream;
-
-  DeliveryReader(YamlFile yaml, References references) {
-    this.yaml = yaml;
-    this.upstream = new UpstreamReader(yaml, new SecretReader(yaml, references));
-  }
-
   /** That of the file whose top level has {@code entries}. */
   DeliverySpec read(Section entries) {
     Optional<Value> delivery = entries.get("delivery");
     Optional<Value> mirror = entries.get("artifactMirror");
-    Mode mode =
-        entries
-            .text("delivery")
-            .map(word -> Mode.valueOf(word.toUpperCase(Locale.ROOT)))
-            .orElse(Mode.AUTO);
+    Mode mode = entries.choice("delivery", Mode.values()).orElse(Mode.AUTO);
     if (mode == Mode.PULL && mirror.isEmpty()) {
       yaml.error(
           ClusterFileError.ARTIFACT_MIRROR_REQUIRED,
@@ -51,22 +37,21 @@ final class DeliveryReader {
               mainstay("bundle export")));
     }
     return new DeliverySpec(
-        mode, mirror.flatMap(this::url), upstream.read(entries.section("upstream")));
+        mode,
+        mirror.flatMap(this::url),
+        new UpstreamReader(yaml, fields).read(entries.section("upstream")));
   }
 
   private Optional<String> url(Value value) {
-    Optional<String> text = yaml.text(value);
-    if (text.isPresent() && !isUrl(text.get())) {
-      // not quoted: it may have a password
-      yaml.error(
-          ClusterFileError.INVALID_URL,
-          value,
-          "is not the URL of a directory on a web server",
-          "Use a URL such as https://mirror.example.com/mainstay, without ? or #. Percent-encode"
-              + " any password in it.");
-      return Optional.empty();
-    }
-    return text.map(url -> url.replaceFirst("/+$", ""));
+    // not quoted: it may have a password
+    return yaml.text(
+            value,
+            DeliveryReader::isUrl,
+            ClusterFileError.INVALID_URL,
+            _ -> "is not the URL of a directory on a web server",
+            "Use a URL such as https://mirror.example.com/mainstay, without ? or #. Percent-encode"
+                + " any password in it.")
+        .map(url -> url.replaceFirst("/+$", ""));
   }
 
   private static boolean isUrl(String text) {

@@ -20,23 +20,13 @@ import java.util.OptionalInt;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** Reads the {@code dns} key. It rejects settings with which CoreDNS would not start. */
-final class DnsReader {
+record DnsReader(YamlFile yaml, String dnsDomain, Networks services) {
   /** The limit of the CoreDNS plugin {@code forward}. */
   static final int MOST_NAMESERVERS = 15;
 
   // CoreDNS needs about 15 MiB without any load. A smaller value usually has the wrong unit.
   private static final Quantity LEAST_MEMORY = new Quantity("16Mi");
   private static final Quantity LEAST_CPU = new Quantity("1m");
-
-  private final YamlFile yaml;
-  private final String dnsDomain;
-  private final Networks services;
-
-  DnsReader(YamlFile yaml, String dnsDomain, Networks services) {
-    this.yaml = yaml;
-    this.dnsDomain = dnsDomain;
-    this.services = services;
-  }
 
   /** The DNS settings of the file whose top level has {@code entries}. */
   DnsSpec read(Section entries) {
@@ -148,7 +138,7 @@ final class DnsReader {
       }
     }
     if (places.size() == resources.size()) {
-      DnsSpec dns = new DnsSpec(Map.of(), OptionalInt.empty(), resources);
+      DnsSpec dns = new DnsSpec(Map.of(), OptionalInt.empty(), resources, true);
       checkLimit(dns, Resource.CPU_REQUEST, Resource.CPU_LIMIT, places);
       checkLimit(dns, Resource.MEMORY_REQUEST, Resource.MEMORY_LIMIT, places);
     }
@@ -158,19 +148,15 @@ final class DnsReader {
   private Optional<Quantity> quantity(Resource resource, Value value) {
     boolean isCpu = resource.key().equals("cpu");
     Quantity least = isCpu ? LEAST_CPU : LEAST_MEMORY;
-    Optional<String> text = yaml.text(value);
-    Optional<Quantity> quantity =
-        text.filter(written -> !isCpu || written.matches("[0-9.]+|[0-9]+m"))
-            .flatMap(Quantity::parse)
-            .filter(parsed -> parsed.compareTo(least) >= 0);
-    if (text.isPresent() && quantity.isEmpty()) {
-      yaml.error(
-          ClusterFileError.INVALID_VALUE,
-          value,
-          "must be a quantity of at least %s, not \"%s\"".formatted(least, text.get()),
-          isCpu ? "Use a value such as 250m or 0.5." : "Use a value such as 256Mi or 1Gi.");
-    }
-    return quantity;
+    return yaml.parsed(
+        value,
+        text ->
+            Quantity.parse(text)
+                .filter(parsed ->
+                    (!isCpu || text.matches("[0-9.]+|[0-9]+m")) && parsed.compareTo(least) >= 0),
+        ClusterFileError.INVALID_VALUE,
+        text -> "must be a quantity of at least %s, not \"%s\"".formatted(least, text),
+        isCpu ? "Use a value such as 250m or 0.5." : "Use a value such as 256Mi or 1Gi.");
   }
 
   private void checkLimit(

@@ -72,17 +72,13 @@ record EndpointKeys(
   }
 
   private Optional<HostAndPort> external(Value value) {
-    Optional<String> text = yaml.text(value);
-    Optional<HostAndPort> endpoint = text.flatMap(EndpointKeys::parse);
-    if (text.isPresent() && endpoint.isEmpty()) {
-      yaml.error(
-          ClusterFileError.INVALID_ADDRESS,
-          value,
-          "\"" + text.get() + "\" is not a DNS name or an IP address with an optional port",
-          "Use a value such as k8s.example.com:6443 or \"[2001:db8::10]:6443\", without a scheme or"
-              + " a path.");
-    }
-    return endpoint;
+    return yaml.parsed(
+        value,
+        EndpointKeys::parse,
+        ClusterFileError.INVALID_ADDRESS,
+        text -> "\"" + text + "\" is not a DNS name or an IP address with an optional port",
+        "Use a value such as k8s.example.com:6443 or \"[2001:db8::10]:6443\", without a scheme or"
+            + " a path.");
   }
 
   private static Optional<HostAndPort> parse(String text) {
@@ -105,17 +101,14 @@ record EndpointKeys(
   }
 
   private Optional<Address> virtualIp(Value value) {
-    Optional<String> text = yaml.text(value);
     Optional<Address> address =
-        text.flatMap(Address::parse).filter(it -> it.isOfAHost() && !it.isLoopback());
-    if (text.isPresent() && address.isEmpty()) {
-      yaml.error(
-          ClusterFileError.INVALID_ADDRESS,
-          value,
-          "\"" + text.get() + "\" is not an IP address that a host can have",
-          "Use an unused address in the subnet of the masters, without a port or a prefix length."
-              + " For a DNS name, set `externalEndpoint`.");
-    }
+        yaml.parsed(
+            value,
+            text -> Address.parse(text).filter(it -> it.isOfAHost() && !it.isLoopback()),
+            ClusterFileError.INVALID_ADDRESS,
+            text -> "\"" + text + "\" is not an IP address that a host can have",
+            "Use an unused address in the subnet of the masters, without a port or a prefix length."
+                + " For a DNS name, set `externalEndpoint`.");
     address.ifPresent(it -> check(value, it));
     return address;
   }

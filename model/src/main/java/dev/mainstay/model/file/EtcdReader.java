@@ -3,7 +3,6 @@ package dev.mainstay.model.file;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.model.GoDuration;
-import dev.mainstay.model.References;
 import dev.mainstay.model.components.EtcdFlags;
 import dev.mainstay.model.components.ManagedSettings;
 import dev.mainstay.model.yaml.YamlFile;
@@ -14,19 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads the {@code etcd} key. */
-final class EtcdReader {
-
-  private final YamlFile yaml;
-
-  private final ManagedSettings.Values managed;
-
-  private final BackupReader backups;
-
-  EtcdReader(YamlFile yaml, ManagedSettings.Values managed, References references) {
-    this.backups = new BackupReader(yaml, references);
-    this.managed = managed;
-    this.yaml = yaml;
-  }
+record EtcdReader(YamlFile yaml, ManagedSettings.Values managed, BackupReader backups) {
 
   /** The backup schedule, and the etcd flags without dashes. */
   record Etcd(EtcdBackupSpec backup, Map<String, String> flags) {}

@@ -138,19 +138,13 @@ public final class FailoverKeys {
 
   private static Optional<Duration> duration(
       Section failover, String key, Duration shortest, Duration longest, String why) {
-    Optional<String> text = failover.text(key);
-    Optional<Duration> valid =
-        text.flatMap(GoDuration::parse)
-            .filter(time -> time.compareTo(shortest) >= 0 && time.compareTo(longest) <= 0);
-    if (text.isPresent() && valid.isEmpty()) {
-      failover.error(
-          ClusterFileError.INVALID_DURATION,
-          key,
-          "must be from %s to %s, not %s"
-              .formatted(GoDuration.text(shortest), GoDuration.text(longest), text.get()),
-          why);
-    }
-    return valid;
+    return failover.duration(
+        key,
+        time -> time.compareTo(shortest) >= 0 && time.compareTo(longest) <= 0,
+        text ->
+            "must be from %s to %s, not %s"
+                .formatted(GoDuration.text(shortest), GoDuration.text(longest), text),
+        why);
   }
 
   private static Optional<FailoverSpec.Fence> fence(Section failover, Fields fields) {
@@ -170,7 +164,7 @@ public final class FailoverKeys {
         });
     return failover
         .get("fence")
-        .flatMap(mapping -> fields.required(mapping, fence, "script", "fence.sh"))
+        .flatMap(mapping -> fence.required(mapping, "script", "fence.sh"))
         .flatMap(script -> fields.file(script, " This key takes a script file, not a command."))
         .map(script ->
             new FailoverSpec.Fence(

@@ -12,23 +12,17 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/** Reads the kinds of values that several keys share: paths, URLs and logins. */
-final class Fields {
-  private final YamlFile yaml;
-  private final References references;
-  private final boolean isOnDisk;
-  private final SecretReader secrets;
-
-  /** {@code isOnDisk} says whether the files that the cluster file names must exist. */
-  Fields(YamlFile yaml, References references, boolean isOnDisk) {
-    this.yaml = yaml;
-    this.references = references;
-    this.isOnDisk = isOnDisk;
-    this.secrets = new SecretReader(yaml, references);
-  }
+/**
+ * Reads the kinds of values that several keys share: paths, URLs and logins.
+ *
+ * @param isOnDisk whether the files that the cluster file names must exist
+ */
+record Fields(YamlFile yaml, References references, boolean isOnDisk) {
 
   /** The path of a regular file. */
   Optional<Path> file(Value value) {
@@ -88,7 +82,7 @@ final class Fields {
       return Optional.empty();
     }
     Optional<URI> url =
-        text.filter(it -> it.matches("(" + schemes + ")://[^#]+")).flatMap(Fields::parse);
+        text.filter(it -> it.matches("(" + schemes + ")://[^#]+")).flatMap(Fields::parseUrl);
     if (text.isPresent() && url.isEmpty()) {
       yaml.error(
           ClusterFileError.INVALID_URL,
@@ -104,44 +98,65 @@ final class Fields {
     return value.node() instanceof SequenceNode ? yaml.items(value) : List.of(value);
   }
 
+  /**
+   * Empty, with a problem, if {@code value} is neither text nor one of the two references. Problems
+   * never quote the secret.
+   */
   Optional<SecretSource> secret(Value value) {
-    return secrets.read(value);
+    if (!(value.node() instanceof MappingNode)) {
+      return yaml.text(value).map(SecretSource.Literal::new);
+    }
+    Map<String, Value> entries = yaml.entries(value);
+    if (entries.size() != 1
+        || !Key.names(DeliveryKeys.SECRET_SOURCE).containsAll(entries.keySet())) {
+      yaml.error(
+          ClusterFileError.INVALID_SECRET_REFERENCE,
+          value,
+          "must have exactly one key, either \"env\" or \"file\"",
+          "Use {env: NAME} or {file: PATH}.");
+      return Optional.empty();
+    }
+    return Optional.ofNullable(entries.get("env"))
+        .flatMap(this::variable)
+        .or(() ->
+            Optional.ofNullable(entries.get("file"))
+                .flatMap(yaml::text)
+                .map(references::secretFile));
+  }
+
+  private Optional<SecretSource> variable(Value value) {
+    return yaml.text(
+            value,
+            name -> name.matches("[A-Za-z_]\\w*"),
+            ClusterFileError.INVALID_SECRET_REFERENCE,
+            _ -> "is not the name of an environment variable",
+            "Write the name without $, for example {env: MIRROR_PASSWORD}.")
+        .map(references::secretVariable);
   }
 
   /** The bucket of a section that has the key {@code s3}. */
   Optional<BucketSpec> bucket(Section backup) {
-    return new BackupReader(yaml, references).bucket(backup);
+    return new BackupReader(yaml, this).bucket(backup);
   }
 
   /** The keys {@code username} and {@code password} of {@code mapping}. */
-  Optional<Login> login(Value mapping, Section entries) {
+  Optional<Login> login(Value mapping, Section entries, String exampleVariable) {
     if (entries.has("username") != entries.has("password")) {
       yaml.error(
           ClusterFileError.MISSING_KEY,
           mapping,
           "needs both username and password, or neither",
-          "Set both, for example `username: ci, password: {env: REGISTRY_PASSWORD}`.");
+          "Set both, for example `username: ci, password: {env: " + exampleVariable + "}`.");
     }
     Optional<String> username = entries.text("username");
     return entries
         .get("password")
-        .flatMap(secrets::read)
+        .flatMap(this::secret)
         .flatMap(password -> username.map(name -> new Login(name, password)));
   }
 
-  /** The entry {@code key} of {@code mapping}, or a problem that suggests {@code example}. */
-  Optional<Value> required(Value mapping, Section entries, String key, String example) {
-    if (!entries.has(key)) {
-      yaml.error(
-          ClusterFileError.MISSING_KEY,
-          mapping,
-          key + " is missing",
-          "Add the key, for example `" + key + ": " + example + "`.");
-    }
-    return entries.get(key);
-  }
-
-  private static Optional<URI> parse(String text) {
+  /** A well-formed URL with a host and a possible port. */
+  static Optional<URI> parseUrl(String text) {
     try {
       return Optional.of(new URI(text))
           .filter(url -> url.getHost() != null && url.getPort() <= 65535);

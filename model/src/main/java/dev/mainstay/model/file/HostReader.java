@@ -63,9 +63,7 @@ final class HostReader {
     Section entries = Section.of(yaml, parent.get("host").orElseThrow(), HostKeys.SETTINGS);
     return new HostSpec(
         entries.named("sysctls", this::sysctl),
-        entries.get("modules").map(yaml::items).orElse(List.of()).stream()
-            .flatMap(item -> module(item).stream())
-            .toList(),
+        entries.items("modules").stream().flatMap(item -> module(item).stream()).toList(),
         entries.named("files", this::file),
         entries
             .get("prepare")
@@ -94,15 +92,12 @@ final class HostReader {
   }
 
   private Optional<String> module(Value value) {
-    Optional<String> name = yaml.text(value);
-    if (name.isPresent() && !MODULE.matcher(name.get()).matches()) {
-      yaml.error(
-          ClusterFileError.INVALID_VALUE,
-          value,
-          "is not the name of a kernel module",
-          "Use a name such as iscsi_tcp. For options, add a file in /etc/modprobe.d to `files`.");
-    }
-    return name;
+    return yaml.text(
+        value,
+        MODULE.asMatchPredicate(),
+        ClusterFileError.INVALID_VALUE,
+        _ -> "is not the name of a kernel module",
+        "Use a name such as iscsi_tcp. For options, add a file in /etc/modprobe.d to `files`.");
   }
 
   private HostSpec.File file(String path, Value value) {
@@ -131,8 +126,8 @@ final class HostReader {
             : Section.shorthand(yaml, "source", value, HostKeys.FILE);
     String mode = entries.text("mode").orElse(HostSpec.File.DEFAULT_MODE);
     return new HostSpec.File(
-        fields
-            .required(value, entries, "source", "multipath.conf")
+        entries
+            .required(value, "source", "multipath.conf")
             .flatMap(fields::file)
             .orElse(Path.of("")),
         mode.substring(mode.length() - 3));

@@ -171,7 +171,7 @@ record IngressKeys(YamlFile yaml, Fields fields) {
   IngressSpec read(Section entries) {
     IngressSpec ingress =
         new IngressSpec(
-            entries.text("expose").map(word -> Exposure.valueOf(word.toUpperCase(Locale.ROOT))),
+            entries.choice("expose", Exposure.values()),
             entries.named("nodeSelector", (_, value) -> yaml.text(value).orElse("")),
             entries.get("https").flatMap(value -> https(value, entries.section("https"))));
     if (entries.has("nodeSelector") && !entries.has("expose")) {
@@ -211,12 +211,10 @@ record IngressKeys(YamlFile yaml, Fields fields) {
 
   private Optional<Https> https(Value mapping, Section https) {
     Optional<String> email =
-        fields
-            .required(mapping, https, "email", "NAME@YOUR-DOMAIN")
-            .flatMap(_ -> https.text("email"));
+        https.required(mapping, "email", "NAME@YOUR-DOMAIN").flatMap(_ -> https.text("email"));
     Map<String, DomainRules> domains =
-        fields
-            .required(mapping, https, "domains", "[shop.example.com]")
+        https
+            .required(mapping, "domains", "[shop.example.com]")
             .map(this::domains)
             .orElse(Map.of());
     URI server =
@@ -249,7 +247,7 @@ record IngressKeys(YamlFile yaml, Fields fields) {
               entries.bool("redirect").orElse(true),
               entries.get("namespaces").map(this::namespaces).orElse(List.of()));
       Optional<String> name =
-          fields.required(item, entries, "name", "shop.example.com").flatMap(this::name);
+          entries.required(item, "name", "shop.example.com").flatMap(this::name);
       if (name.isPresent() && !domains.computeIfAbsent(name.get(), _ -> rules).equals(rules)) {
         yaml.error(
             ClusterFileError.INVALID_VALUE,

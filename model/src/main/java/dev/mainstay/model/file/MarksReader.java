@@ -7,6 +7,7 @@ import dev.mainstay.model.yaml.YamlFile.Value;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
@@ -47,17 +48,13 @@ record MarksReader(YamlFile yaml) {
         Optional.empty());
   }
 
-  /** A rule for the key of an entry. */
-  private interface Check {
-    void check(Value at, String key);
-  }
-
-  private Map<String, String> pairs(Section node, String kind, Check check) {
+  /** {@code check} is the rule for the key of each entry. */
+  private Map<String, String> pairs(Section node, String kind, BiConsumer<Value, String> check) {
     Map<String, String> pairs = new LinkedHashMap<>();
     for (Value value : node.get(kind).stream().toList()) {
       yaml.entries(value)
           .forEach((key, entry) -> {
-            check.check(entry, key);
+            check.accept(entry, key);
             yaml.text(entry).ifPresent(text -> pairs.put(key, text));
           });
     }

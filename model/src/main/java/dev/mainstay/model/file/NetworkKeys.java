@@ -7,7 +7,6 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.OptOut;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Declares the {@code network} keys. */
 final class NetworkKeys {
@@ -73,10 +72,7 @@ final class NetworkKeys {
                       .storedAs(spec -> spec.network().dnsDomain()),
                   key(
                           "plugin",
-                          Type.choice(
-                              Stream.of(NetworkSpec.Plugin.values())
-                                  .map(NetworkSpec.Plugin::word)
-                                  .toList()),
+                          Type.choice(NetworkSpec.Plugin.values()),
                           """
                           The network plugin (CNI) that Mainstay installs.
 
@@ -115,10 +111,7 @@ final class NetworkKeys {
                       .storedAs(spec -> spec.network().mtu().stream().boxed().findFirst()),
                   key(
                           "backend",
-                          Type.choice(
-                              Stream.of(NetworkSpec.Backend.values())
-                                  .map(NetworkSpec.Backend::word)
-                                  .toList()),
+                          Type.choice(NetworkSpec.Backend.values()),
                           "How flannel carries traffic between nodes. `vxlan` uses a tunnel on UDP"
                               + " port 8472 and works across routers. `host-gw` uses plain routes"
                               + " without a tunnel, and requires all nodes to be on one layer 2"

@@ -8,6 +8,7 @@ import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Networks;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Worded;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
 import java.nio.file.Files;
@@ -28,8 +29,13 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 /**
  * Reads the {@code network} key. The pod and Service networks must not overlap each other or
  * contain a node's address.
+ *
+ * @param path what a path in the file leads to
+ * @param isOnDisk whether the files that it names must exist
+ * @param nodeValues where each node stands in the file
  */
-final class NetworkReader {
+record NetworkReader(
+    YamlFile yaml, Function<String, Path> path, boolean isOnDisk, Map<NodeName, Value> nodeValues) {
 
   // IPv6 requires 1280 bytes inside the tunnel, and VXLAN over IPv6 adds 70
   private static final int SMALLEST_IPV6_MTU = 1280;
@@ -52,29 +58,6 @@ final class NetworkReader {
           ? (cidr.isIpv6() ? IPV6_PODS : PODS)
           : (cidr.isIpv6() ? IPV6_SERVICES : SERVICES);
     }
-  }
-
-  private final YamlFile yaml;
-  private final Function<String, Path> path;
-  private final boolean isOnDisk;
-  private final Map<NodeName, Value> nodeValues;
-
-  /**
-   * Reads nothing yet.
-   *
-   * @param path what a path in the file leads to
-   * @param isOnDisk whether the files that it names must exist
-   * @param nodeValues where each node stands in the file
-   */
-  NetworkReader(
-      YamlFile yaml,
-      Function<String, Path> path,
-      boolean isOnDisk,
-      Map<NodeName, Value> nodeValues) {
-    this.isOnDisk = isOnDisk;
-    this.yaml = yaml;
-    this.path = path;
-    this.nodeValues = nodeValues;
   }
 
   /** Reads the section {@code its} of the file whose top level has {@code entries}. */
@@ -136,23 +119,16 @@ final class NetworkReader {
   }
 
   private NetworkSpec.Plugin plugin(Section its) {
-    NetworkSpec.Plugin plugin = NetworkSpec.Plugin.FLANNEL;
-    for (Value value : its.get("plugin").stream().toList()) {
-      String word = yaml.text(value).orElse("flannel");
-      switch (word) {
-        case "flannel" -> plugin = NetworkSpec.Plugin.FLANNEL;
-        case "cilium" -> plugin = NetworkSpec.Plugin.CILIUM;
-        case "none" -> plugin = NetworkSpec.Plugin.NONE;
-        default ->
-            yaml.error(
-                ClusterFileError.INVALID_VALUE,
+    return its.get("plugin")
+        .flatMap(value ->
+            yaml.parsed(
                 value,
-                "\"" + word + "\" is not a supported network plugin",
+                word -> Worded.find(NetworkSpec.Plugin.values(), word),
+                ClusterFileError.INVALID_VALUE,
+                word -> "\"" + word + "\" is not a supported network plugin",
                 "Use `flannel` or `cilium`. For another pod network, use `none` and list its chart"
-                    + " or manifests under `addons`.");
-      }
-    }
-    return plugin;
+                    + " or manifests under `addons`."))
+        .orElse(NetworkSpec.Plugin.FLANNEL);
   }
 
   private List<Path> manifests(Section its, NetworkSpec.Plugin plugin) {

@@ -311,14 +311,7 @@ final class NodesReader {
             .map(its -> sshReader.read(its, defaults))
             .orElse(defaults)
             .withHostKey(entries.get("hostKey").flatMap(this::hostKey));
-    Value at = entries.get("address").orElse(null);
-    if (at == null) {
-      yaml.error(
-          ClusterFileError.MISSING_KEY,
-          value,
-          "address is missing",
-          "Add the key, for example `address: 192.0.2.11`.");
-    }
+    Value at = entries.required(value, "address", "192.0.2.11").orElse(null);
     NodeMarks marks =
         isSpare ? new MarksReader(yaml).ofSpare(entries) : new MarksReader(yaml).read(entries);
     Optional<String> host = at == null ? Optional.empty() : sshReader.host(at);
@@ -333,18 +326,13 @@ final class NodesReader {
   }
 
   private Optional<String> hostKey(Value value) {
-    Optional<String> text = yaml.text(value);
-    if (text.isPresent()
-        && !text.get().matches("(ssh|ecdsa)-[a-z0-9-]+ [A-Za-z0-9+/=]{40,}( .*)?")) {
-      yaml.error(
-          ClusterFileError.INVALID_HOST_KEY,
-          value,
-          "is not an SSH public key",
-          "Use the content of /etc/ssh/ssh_host_ed25519_key.pub on the host, which starts with"
-              + " \"ssh-ed25519 AAAA\".");
-      return Optional.empty();
-    }
-    return text;
+    return yaml.text(
+        value,
+        text -> text.matches("(ssh|ecdsa)-[a-z0-9-]+ [A-Za-z0-9+/=]{40,}( .*)?"),
+        ClusterFileError.INVALID_HOST_KEY,
+        _ -> "is not an SSH public key",
+        "Use the content of /etc/ssh/ssh_host_ed25519_key.pub on the host, which starts with"
+            + " \"ssh-ed25519 AAAA\".");
   }
 
   static void notALabel(YamlFile yaml, Value value, String text) {

@@ -4,7 +4,6 @@ import static dev.mainstay.model.file.Key.key;
 
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.MachineSpec;
-import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
 import dev.mainstay.model.Spelling;
 import dev.mainstay.model.provider.LoginKeys;
@@ -24,7 +23,7 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 
 /** Reads {@code provider}. */
-record ProviderReader(YamlFile yaml, Fields fields, References references) {
+record ProviderReader(YamlFile yaml, Fields fields) {
   private static final Pattern SECRET = Pattern.compile("(?i)token|secret|password");
 
   /** Adds the values of the key to {@code features}, and returns those that concern the groups. */
@@ -139,7 +138,7 @@ record ProviderReader(YamlFile yaml, Fields fields, References references) {
   private ProviderAccess access(String kind, Value value) {
     if (NetworkReader.isWord(value)) {
       return new ProviderAccess(
-          kind, yaml.text(value).map(references::program), Map.of(), Map.of());
+          kind, yaml.text(value).map(fields.references()::program), Map.of(), Map.of());
     }
     Map<String, String> settings = new HashMap<>();
     Map<String, SecretSource> secrets = new HashMap<>();

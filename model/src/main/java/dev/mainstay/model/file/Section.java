@@ -1,29 +1,25 @@
 package dev.mainstay.model.file;
 
 import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.Worded;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The entries of one mapping in a cluster file, together with the keys that are declared for it.
  * Asking for an undeclared key is a bug and throws {@link IllegalArgumentException}.
  */
-final class Section {
-  private final YamlFile yaml;
-  private final List<? extends Key<?>> keys;
-  private final Map<String, Value> entries;
-
-  private Section(YamlFile yaml, List<? extends Key<?>> keys, Map<String, Value> entries) {
-    this.yaml = yaml;
-    this.keys = keys;
-    this.entries = entries;
-  }
+record Section(YamlFile yaml, List<? extends Key<?>> keys, Map<String, Value> entries) {
 
   /** Reads {@code mapping}, and reports each entry that is not one of {@code keys}. */
   static Section of(YamlFile yaml, Value mapping, List<? extends Key<?>> keys) {
@@ -126,12 +122,14 @@ final class Section {
     return text;
   }
 
+  /** The one of {@code constants} that a key with a choice of words names. */
+  <E extends Worded> Optional<E> choice(String name, E[] constants) {
+    return text(name).flatMap(word -> Worded.find(constants, word));
+  }
+
   /** The strings of a list; empty if it is not set. */
   List<String> texts(String name) {
-    return get(name).stream()
-        .flatMap(list -> yaml.items(list).stream())
-        .flatMap(item -> yaml.text(item).stream())
-        .toList();
+    return items(name).stream().flatMap(item -> yaml.text(item).stream()).toList();
   }
 
   /** The boolean; empty if it is not set, or after reporting that it is something else. */
@@ -174,5 +172,33 @@ final class Section {
     keys.forEach(
         key -> key.reader().apply(this, fields).ifPresent(value -> values.put(key.name(), value)));
     return values;
+  }
+
+  /** The value of a key; otherwise empty, with a problem at the {@code mapping} of this section. */
+  Optional<Value> required(Value mapping, String name, String example) {
+    if (!has(name)) {
+      yaml.error(
+          ClusterFileError.MISSING_KEY,
+          mapping,
+          name + " is missing",
+          "Add the key, for example `" + name + ": " + example + "`.");
+    }
+    return get(name);
+  }
+
+  /** The items of a list; none if the key is missing. */
+  List<Value> items(String name) {
+    return get(name).map(yaml::items).orElse(List.of());
+  }
+
+  /** A duration if it is valid; otherwise empty, with a problem about its text. */
+  Optional<Duration> duration(
+      String name, Predicate<Duration> isValid, UnaryOperator<String> what, String advice) {
+    Optional<String> text = text(name);
+    Optional<Duration> valid = text.flatMap(GoDuration::parse).filter(isValid);
+    if (text.isPresent() && valid.isEmpty()) {
+      error(ClusterFileError.INVALID_DURATION, name, what.apply(text.get()), advice);
+    }
+    return valid;
   }
 }

@@ -7,7 +7,6 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.OptOut;
 import dev.mainstay.model.Profile;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Declares the keys for the security of a cluster. */
 final class SecurityKeys {
@@ -34,7 +33,7 @@ final class SecurityKeys {
   static final Key<ClusterSpec> PROFILE =
       key(
               "profile",
-              Type.choice(Stream.of(Profile.values()).map(Profile::word).toList()),
+              Type.choice(Profile.values()),
               "The [security profile](../security.md#security-profiles), which is a predefined set"
                   + " of security settings. `none` keeps the defaults of kubeadm. `baseline` adds"
                   + " only security settings that do not affect workloads. With `cis`, the cluster"

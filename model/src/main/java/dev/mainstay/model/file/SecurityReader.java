@@ -6,7 +6,6 @@ import dev.mainstay.model.SecuritySpec;
 import dev.mainstay.model.components.CisRules;
 import dev.mainstay.model.components.EncryptionFile;
 import dev.mainstay.model.yaml.YamlFile;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -30,8 +29,7 @@ record SecurityReader(YamlFile yaml) {
                   "To keep your own encryption configuration, remove `secrets.encrypt`. To let"
                       + " Mainstay manage the encryption, remove this flag."));
     }
-    Optional<Profile> profile =
-        entries.text("profile").map(word -> Profile.valueOf(word.toUpperCase(Locale.ROOT)));
+    Optional<Profile> profile = entries.choice("profile", Profile.values());
     if (profile.equals(Optional.of(Profile.CIS))) {
       CisRules.check(yaml, entries.all());
       Stream.concat(

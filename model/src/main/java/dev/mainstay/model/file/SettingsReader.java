@@ -5,7 +5,6 @@ import dev.mainstay.model.ComponentSettings;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.HostVolume;
 import dev.mainstay.model.KubernetesVersion;
-import dev.mainstay.model.References;
 import dev.mainstay.model.components.ApiServerFlags;
 import dev.mainstay.model.components.ConfigurationFields;
 import dev.mainstay.model.components.ConfigurationFields.Component;
@@ -18,36 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads the settings that a cluster file passes to Kubernetes components and to containerd. */
-final class SettingsReader {
+/**
+ * Reads the settings that a cluster file passes to Kubernetes components and to containerd.
+ *
+ * @param componentYaml where the problems of kubelet's and kube-proxy's settings go
+ */
+record SettingsReader(
+    YamlFile yaml, YamlFile componentYaml, Fields fields, ManagedSettings managed) {
 
   // with another one kube-proxy does not start, on no node
   private static final List<String> KUBE_PROXY_MODES = List.of("", "iptables", "ipvs", "nftables");
-
-  private final YamlFile yaml;
-  private final YamlFile componentYaml;
-  private final References references;
-  private final boolean isOnDisk;
-  private final ManagedSettings managed;
-
-  /**
-   * Reads nothing yet.
-   *
-   * @param componentYaml where the problems of kubelet's and kube-proxy's settings go
-   * @param isOnDisk whether files that it names are looked at
-   */
-  SettingsReader(
-      YamlFile yaml,
-      YamlFile componentYaml,
-      References references,
-      boolean isOnDisk,
-      ManagedSettings managed) {
-    this.managed = managed;
-    this.yaml = yaml;
-    this.componentYaml = componentYaml;
-    this.references = references;
-    this.isOnDisk = isOnDisk;
-  }
 
   /** The settings of the file whose top level has {@code entries}, with {@code etcd}'s flags. */
   ComponentSettings read(
@@ -65,7 +44,7 @@ final class SettingsReader {
         entries
             .get("apiServer")
             .map(value ->
-                new ApiServerFlags(yaml, references::file, isOnDisk, volumes)
+                new ApiServerFlags(yaml, fields.references()::file, fields.isOnDisk(), volumes)
                     .read(value, managed.apiServer()))
             .orElse(new ApiServerFlags.Flags(Map.of(), Map.of()));
     Map<String, Object> kubeProxy =
@@ -87,7 +66,7 @@ final class SettingsReader {
         apiServer.flags(),
         apiServer.files(),
         kubeProxy,
-        new ContainerdReader(yaml, new Fields(yaml, references, isOnDisk)).read(entries),
+        new ContainerdReader(yaml, fields).read(entries),
         etcd,
         controllers,
         volumes,

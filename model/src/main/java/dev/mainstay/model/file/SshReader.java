@@ -11,17 +11,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 
-/** Reads the {@code ssh} keys of a cluster file, and addresses that may be names. */
-final class SshReader {
-
-  private final YamlFile yaml;
-  private final Function<String, Path> path;
-
-  /** Takes {@code path}, which resolves a path relative to the cluster file. */
-  SshReader(YamlFile yaml, Function<String, Path> path) {
-    this.yaml = yaml;
-    this.path = path;
-  }
+/**
+ * Reads the {@code ssh} keys of a cluster file, and addresses that may be names.
+ *
+ * @param path resolves a path relative to the cluster file
+ */
+record SshReader(YamlFile yaml, Function<String, Path> path) {
 
   /** The settings for all nodes, from the file's top level. */
   SshSpec ofCluster(Section top) {
@@ -58,12 +53,8 @@ final class SshReader {
 
   private Optional<SshSpec.Jump> jump(Value value) {
     Section entries = Section.of(yaml, value, SshKeys.JUMP);
-    if (!entries.has("address") && value.node() instanceof MappingNode) {
-      yaml.error(
-          ClusterFileError.MISSING_KEY,
-          value,
-          "address is missing",
-          "Add the key, for example `address: 192.0.2.1`.");
+    if (value.node() instanceof MappingNode) {
+      entries.required(value, "address", "192.0.2.1");
     }
     Optional<String> user = entries.get("user").flatMap(yaml::text);
     Optional<Integer> port = entries.number("port");

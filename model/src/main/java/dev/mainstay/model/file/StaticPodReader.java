@@ -85,7 +85,7 @@ record StaticPodReader(YamlFile yaml, List<HostVolume> apiServerVolumes) {
   private List<Map<String, Object>> list(
       Section entries, String kind, Predicate<String> isReserved) {
     Map<String, Map<String, Object>> items = new LinkedHashMap<>();
-    for (Value item : entries.get(kind).map(yaml::items).orElse(List.of())) {
+    for (Value item : entries.items(kind)) {
       Map<String, Object> fields = mapping(item, kind);
       String id = String.valueOf(fields.get(fieldsOf(kind).getFirst()));
       if (items.put(id, fields) != null) {

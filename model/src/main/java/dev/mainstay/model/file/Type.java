@@ -1,10 +1,12 @@
 package dev.mainstay.model.file;
 
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.Worded;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The values that a key accepts.
@@ -59,6 +61,10 @@ record Type(String words, Map<String, Object> schema, List<Key<?>> keys, String 
         Map.of("enum", values),
         List.of(),
         "");
+  }
+
+  static Type choice(Worded... values) {
+    return choice(Stream.of(values).map(Worded::word).toList());
   }
 
   static Type listOf(String words, Type item) {

@@ -7,7 +7,6 @@ import dev.mainstay.model.UpstreamSpec.Mirror;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +15,7 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 
 /** Reads {@code upstream}. */
-record UpstreamReader(YamlFile yaml, SecretReader secrets) {
+record UpstreamReader(YamlFile yaml, Fields fields) {
   private static final Pattern VERSION =
       Pattern.compile("v?((\\d{1,3})\\.\\d{1,3}\\.\\d{1,3}(-(rc|beta)\\.\\d{1,3})?)");
 
@@ -67,30 +66,9 @@ record UpstreamReader(YamlFile yaml, SecretReader secrets) {
       return url(value).map(url -> checked(host, value, new Mirror(url, Optional.empty())));
     }
     Section entries = Section.of(yaml, value, DeliveryKeys.MIRROR);
-    if (!entries.has("url")) {
-      yaml.error(
-          ClusterFileError.MISSING_KEY,
-          value,
-          "url is missing",
-          "Add the key, for example `url: https://mirror.example.com/PATH`.");
-    }
-    if (entries.has("username") != entries.has("password")) {
-      yaml.error(
-          ClusterFileError.MISSING_KEY,
-          value,
-          "needs both username and password, or neither",
-          "Set both, for example `username: ci, password: {env: MIRROR_PASSWORD}`.");
-    }
-    Optional<String> username = entries.get("username").flatMap(yaml::text);
-    Optional<Login> login =
-        entries
-            .get("password")
-            .flatMap(secrets::read)
-            .flatMap(password -> username.map(name -> new Login(name, password)));
-    return entries
-        .get("url")
-        .flatMap(this::url)
-        .map(url -> checked(host, value, new Mirror(url, login)));
+    Optional<Value> address = entries.required(value, "url", "https://mirror.example.com/PATH");
+    Optional<Login> login = fields.login(value, entries, "MIRROR_PASSWORD");
+    return address.flatMap(this::url).map(url -> checked(host, value, new Mirror(url, login)));
   }
 
   /** Debian signs its archive. For all other files only TLS protects the first download. */
@@ -115,7 +93,10 @@ record UpstreamReader(YamlFile yaml, SecretReader secrets) {
     if (text.isEmpty()) {
       return Optional.empty();
     }
-    Optional<URI> url = parse(text.get().replaceFirst("/+$", ""));
+    Optional<URI> url =
+        text.map(it -> it.replaceFirst("/+$", ""))
+            .filter(it -> it.matches("https?://[^?#]+"))
+            .flatMap(Fields::parseUrl);
     if (text.get().matches("\\w+://[^/]*@.*")) {
       yaml.error(
           ClusterFileError.CREDENTIALS_IN_URL,
@@ -132,15 +113,5 @@ record UpstreamReader(YamlFile yaml, SecretReader secrets) {
           "Use a URL such as https://mirror.example.com/PATH, without ? or #.");
     }
     return url;
-  }
-
-  private static Optional<URI> parse(String text) {
-    try {
-      return Optional.of(new URI(text))
-          .filter(url -> text.matches("https?://[^?#]+"))
-          .filter(url -> url.getHost() != null && url.getPort() <= 65535);
-    } catch (URISyntaxException malformed) {
-      return Optional.empty();
-    }
   }
 }

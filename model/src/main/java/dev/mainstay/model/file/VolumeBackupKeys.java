@@ -134,11 +134,11 @@ public final class VolumeBackupKeys {
     int daily = backup.number("keepDaily").orElse(VolumeBackupSpec.DEFAULT_KEEP_DAILY);
     int weekly = backup.number("keepWeekly").orElse(VolumeBackupSpec.DEFAULT_KEEP_WEEKLY);
     Optional<SecretSource> password =
-        fields
-            .required(mapping.get(), backup, "password", "{env: VOLUMES_PASSWORD}")
+        backup
+            .required(mapping.get(), "password", "{env: VOLUMES_PASSWORD}")
             .flatMap(fields::secret);
-    return fields
-        .required(mapping.get(), backup, "s3", EtcdKeys.S3_EXAMPLE)
+    return backup
+        .required(mapping.get(), "s3", EtcdKeys.S3_EXAMPLE)
         .flatMap(_ -> fields.bucket(backup))
         .flatMap(bucket ->
             password.map(
@@ -146,16 +146,10 @@ public final class VolumeBackupKeys {
   }
 
   private static Duration keepDeleted(Section volumes) {
-    Optional<String> text = volumes.text("keepDeleted");
-    Optional<Duration> valid = text.flatMap(GoDuration::parse);
-    if (text.isPresent() && valid.isEmpty()) {
-      volumes.error(
-          ClusterFileError.INVALID_DURATION,
-          "keepDeleted",
-          GoDuration.whyInvalid(text.get()),
-          "Use a value such as 7d or 12h.");
-    }
-    return valid.orElse(VolumesSpec.DEFAULT.keepDeleted());
+    return volumes
+        .duration(
+            "keepDeleted", _ -> true, GoDuration::whyInvalid, "Use a value such as 7d or 12h.")
+        .orElse(VolumesSpec.DEFAULT.keepDeleted());
   }
 
   private static Optional<Duration> every(Section backup) {

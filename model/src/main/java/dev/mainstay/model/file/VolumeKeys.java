@@ -50,15 +50,9 @@ final class VolumeKeys {
 
   static List<HostVolume> read(YamlFile yaml, Section top) {
     Map<String, HostVolume> volumes = new LinkedHashMap<>();
-    for (Value item : top.get(API_SERVER.name()).map(yaml::items).orElse(List.of())) {
+    for (Value item : top.items(API_SERVER.name())) {
       Section entries = Section.of(yaml, item, VOLUME);
-      if (!entries.has("hostPath")) {
-        yaml.error(
-            ClusterFileError.MISSING_KEY,
-            item,
-            "hostPath is missing",
-            "Add the key, for example `hostPath: /run/kms`.");
-      }
+      entries.required(item, "hostPath", "/run/kms");
       Optional<String> hostPath = entries.text("hostPath");
       if (hostPath.isEmpty()) {
         continue;

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -87,39 +89,36 @@ public final class YamlFile {
       }
       return node.map(top -> new Value(top, ""));
     } catch (FileLimits.Exceeded exceeded) {
-      problems.add(
-          Problem.error(
-              ClusterFileError.FILE_LIMIT_EXCEEDED,
-              where(exceeded.mark),
-              String.valueOf(exceeded.getMessage()),
-              ""));
-      return Optional.empty();
+      return unreadable(
+          ClusterFileError.FILE_LIMIT_EXCEEDED,
+          where(exceeded.mark),
+          String.valueOf(exceeded.getMessage()),
+          "");
     } catch (MarkedYamlEngineException broken) {
       String where = where(broken.getProblemMark());
       String what = String.valueOf(broken.getProblem());
       if (what.contains("found another document")) {
-        problems.add(
-            Problem.error(
-                ClusterFileError.INVALID_YAML,
-                where,
-                "a second YAML document begins here",
-                "Keep one cluster in each file."));
-        return Optional.empty();
+        return unreadable(
+            ClusterFileError.INVALID_YAML,
+            where,
+            "a second YAML document begins here",
+            "Keep one cluster in each file.");
       }
       boolean tab = what.contains("TAB");
-      problems.add(
-          Problem.error(
-              ClusterFileError.INVALID_YAML,
-              where,
-              tab ? "YAML does not allow a tab here" : "invalid YAML: " + what,
-              tab ? "Indent with spaces." : ""));
-      return Optional.empty();
+      return unreadable(
+          ClusterFileError.INVALID_YAML,
+          where,
+          tab ? "YAML does not allow a tab here" : "invalid YAML: " + what,
+          tab ? "Indent with spaces." : "");
     } catch (YamlEngineException broken) {
-      problems.add(
-          Problem.error(
-              ClusterFileError.INVALID_YAML, name, "invalid YAML: " + broken.getMessage(), ""));
-      return Optional.empty();
+      return unreadable(
+          ClusterFileError.INVALID_YAML, name, "invalid YAML: " + broken.getMessage(), "");
     }
+  }
+
+  private Optional<Value> unreadable(ErrorCode code, String where, String what, String advice) {
+    problems.add(Problem.error(code, where, what, advice));
+    return Optional.empty();
   }
 
   /** Adds a problem of another file that this one refers to. */
@@ -349,6 +348,31 @@ public final class YamlFile {
     }
     error(ClusterFileError.WRONG_VALUE_TYPE, value, "must be text, not " + kind(value.node()), "");
     return Optional.empty();
+  }
+
+  /** The text of a scalar if it is valid; otherwise empty, with a problem about that text. */
+  public Optional<String> text(
+      Value value,
+      Predicate<String> isValid,
+      ErrorCode code,
+      UnaryOperator<String> what,
+      String advice) {
+    return parsed(value, text -> Optional.of(text).filter(isValid), code, what, advice);
+  }
+
+  /** The result of {@code parser} for a scalar; otherwise empty, with a problem about its text. */
+  public <T> Optional<T> parsed(
+      Value value,
+      Function<String, Optional<T>> parser,
+      ErrorCode code,
+      UnaryOperator<String> what,
+      String advice) {
+    Optional<String> text = text(value);
+    Optional<T> parsed = text.flatMap(parser);
+    if (text.isPresent() && parsed.isEmpty()) {
+      error(code, value, what.apply(text.get()), advice);
+    }
+    return parsed;
   }
 
   /** The whole number of a scalar between {@code from} and {@code to}; else a problem and empty. */

@@ -1,13 +1,13 @@
 package dev.mainstay.operations.autopilot;
 
-import dev.mainstay.cluster.autopilot.AutopilotError;
-import dev.mainstay.cluster.autopilot.logbook.Heartbeat;
-import dev.mainstay.cluster.autopilot.logbook.Logbook;
-import dev.mainstay.cluster.autopilot.policy.Decide;
-import dev.mainstay.cluster.autopilot.policy.Decision;
-import dev.mainstay.cluster.autopilot.run.LiveObservations;
-import dev.mainstay.cluster.autopilot.run.LocatedCluster;
-import dev.mainstay.cluster.autopilot.run.Searches;
+import dev.mainstay.cluster.logbook.Logbook;
+import dev.mainstay.features.autopilot.AutopilotError;
+import dev.mainstay.features.autopilot.policy.Decide;
+import dev.mainstay.features.autopilot.policy.Decision;
+import dev.mainstay.features.autopilot.run.Heartbeat;
+import dev.mainstay.features.autopilot.run.LiveObservations;
+import dev.mainstay.features.autopilot.run.LocatedCluster;
+import dev.mainstay.features.autopilot.run.Searches;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -62,18 +62,18 @@ public final class Autopilot {
    *
    * @throws Failure if a majority of the masters cannot be found
    */
-  public synchronized Round inspect(ManagedCluster cluster, Hosts hosts)
+  public synchronized Inspection inspect(ManagedCluster cluster, Hosts hosts)
       throws InterruptedException {
     LocatedCluster located =
         LocatedCluster.locate(
             hosts, cluster.spec(), cluster.home(), searches, cluster.clock().instant());
     sendHeartbeat(hosts, located, cluster.clock().instant());
-    Round round = Round.of(located, cluster.spec());
-    if (!round.state().equals(Round.WATCHING)) {
-      return round;
+    Inspection inspection = Inspection.of(located, cluster.spec());
+    if (!inspection.state().equals(Inspection.WATCHING)) {
+      return inspection;
     }
     Logbook logbook = located.reading().logbook();
-    List<Problem> alerts = new ArrayList<>(round.alerts());
+    List<Problem> alerts = new ArrayList<>(inspection.alerts());
     searches.refusal(located.spec()).ifPresent(alerts::add);
     LiveObservations seen =
         new LiveObservations(
@@ -97,19 +97,19 @@ public final class Autopilot {
         if (alerts.isEmpty()) {
           checkReadiness(cluster, logbook, task).ifPresent(alerts::add);
         }
-        return round.with(Optional.empty(), alerts);
+        return inspection.with(Optional.empty(), alerts);
       }
       // The alert stays during the next attempt, so that it is reported only once.
       refusal
           .filter(memo -> memo.subject().equals(subject(task)))
           .ifPresent(memo -> alerts.add(memo.value()));
-      return round.with(
+      return inspection.with(
           Optional.of(task)
               .filter(_ -> refusal.filter(memo -> memo.holds(subject(task), task.at())).isEmpty()),
           alerts);
     } catch (Failure unknown) {
       alerts.add(alert(unknown));
-      return round.with(Optional.empty(), alerts);
+      return inspection.with(Optional.empty(), alerts);
     }
   }
 

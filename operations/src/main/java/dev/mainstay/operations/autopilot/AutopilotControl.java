@@ -1,15 +1,15 @@
 package dev.mainstay.operations.autopilot;
 
-import dev.mainstay.cluster.autopilot.logbook.Heartbeat;
-import dev.mainstay.cluster.autopilot.logbook.Logbook;
-import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
-import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
-import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
-import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
-import dev.mainstay.cluster.autopilot.replacement.Replacements;
-import dev.mainstay.cluster.autopilot.run.LocatedCluster;
-import dev.mainstay.cluster.autopilot.run.Searches;
 import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.cluster.logbook.Logbook;
+import dev.mainstay.cluster.logbook.LogbookCache;
+import dev.mainstay.cluster.logbook.LogbookStore;
+import dev.mainstay.cluster.logbook.OutdatedFile;
+import dev.mainstay.features.autopilot.replacement.KnownAbsent;
+import dev.mainstay.features.autopilot.replacement.Replacements;
+import dev.mainstay.features.autopilot.run.Heartbeat;
+import dev.mainstay.features.autopilot.run.LocatedCluster;
+import dev.mainstay.features.autopilot.run.Searches;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
@@ -34,15 +34,15 @@ import java.util.stream.Stream;
  */
 public record AutopilotControl(ManagedCluster cluster) {
   /** The state, the history, and what will become of each missing node. */
-  public Round status() throws InterruptedException {
+  public Inspection status() throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
       LocatedCluster located = locate(hosts);
-      Round round = Round.of(located, cluster.spec());
+      Inspection inspection = Inspection.of(located, cluster.spec());
       if (located.isOff()) {
-        return round;
+        return inspection;
       }
       LogbookStore.Reading reading = located.reading();
-      List<Problem> problems = new ArrayList<>(round.alerts());
+      List<Problem> problems = new ArrayList<>(inspection.alerts());
       reading.logbook().progress().ifPresent(problems::add);
       problems.addAll(
           Replacements.explain(
@@ -50,7 +50,7 @@ public record AutopilotControl(ManagedCluster cluster) {
               reading,
               located.evidence(hosts, cluster.spec(), cluster.clock()),
               cluster.clock().instant()));
-      return round
+      return inspection
           .with(Optional.empty(), problems)
           .with(new Heartbeat(hosts).read(located.spec(), reading));
     }
@@ -99,7 +99,7 @@ public record AutopilotControl(ManagedCluster cluster) {
     try (Hosts hosts = cluster.connect()) {
       LocatedCluster located = locate(hosts);
       if (!located.reading().logbook().exists()) {
-        Problem off = Round.off();
+        Problem off = Inspection.off();
         throw new Failure.Failed(off.code(), off.where(), off.what(), off.remedy());
       }
       Clock clock = cluster.clock();

@@ -24,17 +24,17 @@ public final class AutopilotLoop implements AutoCloseable {
   }
 
   /** Throws as {@link Autopilot#inspect} does. */
-  public Round inspect(ManagedCluster cluster) throws InterruptedException {
+  public Inspection inspect(ManagedCluster cluster) throws InterruptedException {
     if (hosts.isEmpty()) {
       hosts = Optional.of(cluster.connect());
     }
     boolean isQuiet = false;
     try {
-      Round round = autopilot.inspect(cluster, hosts.get());
+      Inspection inspection = autopilot.inspect(cluster, hosts.get());
       isQuiet =
-          round.task().isEmpty()
-              && round.alerts().stream().noneMatch(alert -> alert.code() instanceof SshError);
-      return round;
+          inspection.task().isEmpty()
+              && inspection.alerts().stream().noneMatch(alert -> alert.code() instanceof SshError);
+      return inspection;
     } finally {
       // A connection to a host that has lost power looks open for some time.
       if (!isQuiet) {

@@ -1,16 +1,15 @@
 package dev.mainstay.operations.autopilot;
 
-import dev.mainstay.cluster.autopilot.AutopilotFeature;
-import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
-import dev.mainstay.cluster.autopilot.logbook.Logbook;
-import dev.mainstay.cluster.autopilot.logbook.LogbookCache;
-import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
-import dev.mainstay.cluster.autopilot.run.LocatedCluster;
+import dev.mainstay.cluster.gate.Removal;
+import dev.mainstay.cluster.gate.RemovalGate;
 import dev.mainstay.cluster.lock.ClusterLock;
-import dev.mainstay.cluster.nodes.gate.Removal;
-import dev.mainstay.cluster.nodes.gate.RemovalGate;
-import dev.mainstay.cluster.servers.Inventory;
+import dev.mainstay.cluster.logbook.Logbook;
+import dev.mainstay.cluster.logbook.LogbookCache;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.features.autopilot.replacement.AppliedSpec;
+import dev.mainstay.features.autopilot.replacement.KnownAbsent;
+import dev.mainstay.features.autopilot.run.LocatedCluster;
+import dev.mainstay.features.servers.Inventory;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
@@ -103,12 +102,10 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
         new KnownAbsent(
             hosts, task.absent().stream().map(NodeName::new).collect(Collectors.toSet()));
     ClusterSpec target =
-        applied
-            .toPlan(
-                Change.find(task.changes(), Change.Kind.CREATE).isPresent()
-                    ? logbook.pending()
-                    : task.changes())
-            .with(AutopilotFeature.OWN_CHANGES, Optional.of(task.changes()));
+        applied.toPlan(
+            Change.find(task.changes(), Change.Kind.CREATE).isPresent()
+                ? logbook.pending()
+                : task.changes());
     return new TaskPlans(
         new ManagedCluster(
             cluster.file(), target, _ -> present, cluster.bundles(), cluster.clock()),

@@ -2,22 +2,21 @@ package dev.mainstay.operations.autopilot;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
-import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
-import dev.mainstay.cluster.logins.ReadKeys;
+import dev.mainstay.cluster.logbook.LogbookStore;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.servers.FirstBoot;
-import dev.mainstay.cluster.servers.Inventory;
-import dev.mainstay.cluster.servers.OwnServers;
-import dev.mainstay.cluster.servers.PlanServers;
-import dev.mainstay.cluster.servers.Prices;
-import dev.mainstay.cluster.servers.ServerPlan;
-import dev.mainstay.cluster.servers.ServerReason;
-import dev.mainstay.cluster.servers.ServerSteps;
-import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
+import dev.mainstay.features.autopilot.replacement.AppliedSpec;
+import dev.mainstay.features.servers.FirstBoot;
+import dev.mainstay.features.servers.Inventory;
+import dev.mainstay.features.servers.OwnServers;
+import dev.mainstay.features.servers.PlanServers;
+import dev.mainstay.features.servers.Prices;
+import dev.mainstay.features.servers.ServerPlan;
+import dev.mainstay.features.servers.ServerSteps;
+import dev.mainstay.features.servers.logins.ReadKeys;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -31,7 +30,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -51,51 +49,36 @@ record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead)
             .successorOf(
                 dead, applied.machines().stream().map(NodeSpec::name).collect(Collectors.toSet()))
             .within(applied.get(NodeGroups.KEY).maxMonthly(), inventory, prices);
-    if (servers.shortage().isPresent()) {
-      throw servers.shortage().get();
-    }
+    Failure.throwIfPresent(servers.shortage());
     ServerPlan.Creation creation = servers.creations().getFirst();
     ClusterSpec ordering = new ReadKeys(plans.hosts()).forNewServers(applied, applied);
     ServerSteps steps =
         new ServerSteps(new OwnServers(provided.provider(), ordering, inventory.id()), prices);
     Plan<Action> plan =
-        new Plan<>(
-            List.of(
-                new Phase<>(
-                    ServerSteps.CREATE,
-                    "create the servers",
-                    List.of(
-                        ServerSteps.step(
-                            ServerSteps.CREATE + "/" + creation.name(),
-                            creation.name().value(),
-                            ServerReason.SERVER_MISSING,
-                            "prepare " + steps.describe(creation) + " to replace " + dead,
-                            Set.of(),
-                            (progress, stop) -> {
-                              NodeSpec spare =
-                                  steps
-                                      .create(
-                                          creation,
-                                          provided.cluster()::connect,
-                                          creation.begun().isPresent()
-                                              ? REPEATED_WAIT
-                                              : FirstBoot.TIMEOUT,
-                                          progress,
-                                          stop)
-                                      .in(applied);
-                              new LogbookStore(new RemoteScripts(plans.hosts(), stop))
-                                  .update(
-                                      applied,
-                                      logbook -> AppliedSpec.withSpare(logbook, spare),
-                                      provided.cluster().clock().instant());
-                              return true;
-                            })))));
+        ServerSteps.single(
+            creation,
+            "prepare " + steps.describe(creation) + " to replace " + dead,
+            (progress, stop) -> {
+              NodeSpec spare =
+                  steps
+                      .create(
+                          creation,
+                          provided.cluster()::connect,
+                          creation.begun().isPresent() ? REPEATED_WAIT : FirstBoot.TIMEOUT,
+                          progress,
+                          stop)
+                      .in(applied);
+              new LogbookStore(new RemoteScripts(plans.hosts(), stop))
+                  .update(
+                      applied,
+                      logbook -> AppliedSpec.withSpare(logbook, spare),
+                      provided.cluster().clock().instant());
+              return true;
+            });
     return PreparedPlan.of(
         new Proposal(
             applied,
             plan,
-            List.of(),
-            List.of(),
             List.of(servers.summary(inventory, prices).text()),
             Optional.empty(),
             new Proposal.Wording(

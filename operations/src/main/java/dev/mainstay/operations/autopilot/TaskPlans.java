@@ -3,18 +3,21 @@ package dev.mainstay.operations.autopilot;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.BundleException;
-import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
-import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
-import dev.mainstay.cluster.autopilot.policy.StepPolicy;
-import dev.mainstay.cluster.autopilot.replacement.KnownAbsent;
-import dev.mainstay.cluster.autopilot.run.MaintenanceGates;
-import dev.mainstay.cluster.autopilot.run.RetireDeadNode;
-import dev.mainstay.cluster.changes.ApplyChanges;
+import dev.mainstay.cluster.changes.ApplyContext;
 import dev.mainstay.cluster.changes.Changes;
-import dev.mainstay.cluster.changes.PlanChanges;
+import dev.mainstay.cluster.changes.RequireConsent;
+import dev.mainstay.cluster.changes.RunOptions;
+import dev.mainstay.cluster.gate.Consent;
+import dev.mainstay.cluster.logbook.LogbookStore;
+import dev.mainstay.cluster.pipeline.Scope;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.verify.VerifyFeature;
 import dev.mainstay.engine.Plan;
+import dev.mainstay.features.autopilot.policy.StepPolicy;
+import dev.mainstay.features.autopilot.replacement.AppliedSpec;
+import dev.mainstay.features.autopilot.replacement.KnownAbsent;
+import dev.mainstay.features.autopilot.run.MaintenanceGates;
+import dev.mainstay.features.autopilot.run.RetireDeadNode;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -26,7 +29,6 @@ import dev.mainstay.model.autopilot.Change.Kind;
 import dev.mainstay.model.autopilot.Window;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.operations.run.ManagedCluster;
-import dev.mainstay.operations.run.Owner;
 import dev.mainstay.operations.run.Proposal;
 import java.time.Duration;
 import java.util.List;
@@ -41,16 +43,12 @@ import java.util.stream.Collectors;
  * @param target the cluster with the applied configuration after the task
  */
 record TaskPlans(ManagedCluster target, KnownAbsent hosts, AppliedSpec applied, Task task) {
-  ApplyChanges apply() {
-    return new ApplyChanges(
-        hosts, target.home(), Owner.thisProcess(target.clock()), target.clock());
-  }
 
   /**
    * After its window, or together with a move, an interrupted update only returns its node to
    * service.
    */
-  ApplyChanges.Request request() {
+  ApplyContext context() {
     boolean mayUpdate =
         applied.logbook().pending().isEmpty()
             || (task.changes().size() == 1
@@ -64,13 +62,14 @@ record TaskPlans(ManagedCluster target, KnownAbsent hosts, AppliedSpec applied, 
         maintenance()
             .map(AutopilotSpec.Maintenance::drainTimeout)
             .orElse(AutopilotSpec.Maintenance.DEFAULT_DRAIN_TIMEOUT);
-    return new ApplyChanges.Request(
-        new PlanChanges.Wishes(Set.of(), drainTimeout, Set.of())
-            .inspectingAddons(false)
-            .updatingOs(updated),
-        Set.of(),
-        false,
-        List.of());
+    RunOptions options =
+        RunOptions.NONE
+            .within(Scope.only(task.changes()))
+            .drainingFor(drainTimeout)
+            .updatingOs(updated);
+    // The logbook judges the result, so no plan ends with the final check.
+    return new ApplyContext(
+        options, Consent.Level.NONE, options.arguments(), List.of(), List.of(), false);
   }
 
   private Optional<AutopilotSpec.Maintenance> maintenance() {
@@ -90,9 +89,9 @@ record TaskPlans(ManagedCluster target, KnownAbsent hosts, AppliedSpec applied, 
         policy.check(task.onlyMoves() ? policy.withoutUpgrade(changes.plan()) : changes.plan());
     if (changes.danger().isPresent()) {
       // The steps that were left out lose nothing.
-      changes = changes.with(plan).withLosses(hosts);
+      changes = changes.with(plan).withLosses(hosts, context());
     }
-    ApplyChanges.refuseLosses(changes, request());
+    new RequireConsent(changes, context()).forLosses();
     // A joined spare stays in any case, and another attempt would not repeat the test.
     plan = VerifyFeature.onlyWarning(plan);
     Optional<NodeSpec> rebooted =
@@ -143,7 +142,7 @@ record TaskPlans(ManagedCluster target, KnownAbsent hosts, AppliedSpec applied, 
 
   private Changes ordinaryPlan() throws InterruptedException {
     try {
-      return apply().plan(target.spec(), target.bundles(), request());
+      return target.changes(hosts).plan(target.spec(), target.bundles(), context());
     } catch (BundleException unavailable) {
       throw new Failure.Failed(
           unavailable.code(), unavailable.where(), unavailable.what(), unavailable.remedy());

@@ -1,16 +1,16 @@
 package dev.mainstay.operations.autopilot;
 
-import static dev.mainstay.model.SuggestedCommand.mainstay;
-
-import dev.mainstay.cluster.autopilot.logbook.Logbook;
-import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
-import dev.mainstay.cluster.autopilot.run.LocatedCluster;
-import dev.mainstay.cluster.autopilot.run.MaintenanceGates;
 import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.Changes;
+import dev.mainstay.cluster.gate.Consent;
 import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.cluster.logbook.Logbook;
+import dev.mainstay.cluster.logbook.LogbookStore;
+import dev.mainstay.controller.report.Work;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.features.autopilot.run.LocatedCluster;
+import dev.mainstay.features.autopilot.run.MaintenanceGates;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -18,14 +18,17 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.autopilot.Change.Kind;
+import dev.mainstay.operations.run.ApplyLoop;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.LockedPlan;
+import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PlanResult;
 import dev.mainstay.operations.run.PlanRunner;
 import dev.mainstay.operations.run.PreparedPlan;
-import dev.mainstay.operations.run.RunError;
+import dev.mainstay.operations.run.Round;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
+import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
 import java.util.Map;
 import java.util.Optional;
@@ -36,8 +39,7 @@ import java.util.function.UnaryOperator;
  * Mutable: runs the plans of one task under the cluster lock, and records its start and its result
  * in the logbook.
  */
-final class TaskRun {
-  private static final int MAX_PLANS = 6;
+final class TaskRun implements Round {
 
   private final TaskPlans plans;
   private final ClusterSpec spec;
@@ -71,16 +73,7 @@ final class TaskRun {
     }
     PlanRunner runner = new PlanRunner(plans.target(), approval, observer, stop);
     try {
-      PlanResult last;
-      do {
-        last = runner.run("autopilot", Set.of(), _ -> nextPlan());
-      } while (last.isDone() && isPartial && runner.result().plans().size() < MAX_PLANS);
-      if (last.isDone() && isPartial) {
-        throw new Failure.Failed(
-            RunError.REPAIRS_DO_NOT_HOLD,
-            "the cluster still needs repairs, or its API is still down",
-            Message.of("Run %s to find the cause.", mainstay("status")));
-      }
+      new ApplyLoop(runner, "autopilot").run(this);
     } catch (Failure failure) {
       if (hasStarted && !isInterrupted()) {
         update(logbook -> logbook.fail(String.valueOf(failure.getMessage()), isRepair()));
@@ -95,16 +88,15 @@ final class TaskRun {
   RunResult create(CreateSuccessor creation, Approval approval) throws InterruptedException {
     requireCurrent();
     PlanRunner runner = new PlanRunner(plans.target(), approval, observer, stop);
-    Optional<Failure> failure =
+    Failure.throwIfPresent(
         runner
             .run(
                 "autopilot",
                 Set.of(),
-                _ -> new LockedPlan(creation.prepare(), new StopSignal(lock::lost), () -> {}))
-            .firstFailure();
-    if (failure.isPresent()) {
-      throw failure.get();
-    }
+                _ ->
+                    new LockedPlan(
+                        described(creation.prepare()), new StopSignal(lock::lost), () -> {}))
+            .firstFailure());
     return runner.result();
   }
 
@@ -133,7 +125,23 @@ final class TaskRun {
                 .map(name -> name + " has not come back"));
   }
 
-  private LockedPlan nextPlan() throws InterruptedException {
+  @Override
+  public ManagedCluster cluster() {
+    return plans.target();
+  }
+
+  @Override
+  public Optional<Round> next(PlanResult result) {
+    return result.isDone() && isPartial ? Optional.of(this) : Optional.empty();
+  }
+
+  @Override
+  public Work work() {
+    return Work.REPAIRS;
+  }
+
+  @Override
+  public LockedPlan open(Hosts hosts, Consent.Level level) throws InterruptedException {
     Changes changes =
         plans.next(why -> {
           suspension = Optional.of(why);
@@ -147,17 +155,25 @@ final class TaskRun {
                     && changes.unreachable().containsKey(new NodeName(change.to())))
             .map(Change::to)
             .findFirst();
-    ApplyChanges.Run run = plans.apply().under(lock, changes, plans.request());
+    ApplyChanges.Run run = cluster().changes(plans.hosts()).under(lock, changes, plans.context());
     return new LockedPlan(
-        new PreparedPlan(
-            plans.proposal(changes),
-            Map.of(),
-            (listeners, _) -> {
-              start();
-              return run.carryOut(listeners);
-            }),
+        described(
+            new PreparedPlan(
+                plans.proposal(changes),
+                Map.of(),
+                (listeners, _) -> {
+                  start();
+                  return run.carryOut(listeners);
+                })),
         run.stop(),
         () -> {});
+  }
+
+  private PreparedPlan described(PreparedPlan plan) {
+    return new PreparedPlan(
+        plan.proposal(),
+        Map.of(PlanRunner.CHANGES, Change.describe(plans.task().changes())),
+        plan.work());
   }
 
   private void start() throws InterruptedException {

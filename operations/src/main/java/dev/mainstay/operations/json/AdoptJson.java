@@ -1,6 +1,6 @@
 package dev.mainstay.operations.json;
 
-import dev.mainstay.cluster.adoption.AdoptionReport;
+import dev.mainstay.features.adoption.AdoptionReport;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.operations.AdoptOperation;
 import java.nio.file.Path;

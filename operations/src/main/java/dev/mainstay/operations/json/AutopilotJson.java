@@ -1,9 +1,9 @@
 package dev.mainstay.operations.json;
 
-import dev.mainstay.cluster.autopilot.logbook.Heartbeat;
+import dev.mainstay.features.autopilot.run.Heartbeat;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.autopilot.ClusterFileEdits;
-import dev.mainstay.operations.autopilot.Round;
+import dev.mainstay.operations.autopilot.Inspection;
 import dev.mainstay.operations.autopilot.Task;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
@@ -63,14 +63,14 @@ public record AutopilotJson(
     }
   }
 
-  public static AutopilotJson of(Round round, List<PlanJson> plans) {
+  public static AutopilotJson of(Inspection inspection, List<PlanJson> plans) {
     return new AutopilotJson(
-        round.state(),
-        ChangeJson.of(round.task().map(Task::current).orElse(List.of())),
+        inspection.state(),
+        ChangeJson.of(inspection.task().map(Task::current).orElse(List.of())),
         plans,
-        ProblemJson.of(round.alerts()),
-        ChangeJson.of(round.missingFromFile()),
-        round.history().stream()
+        ProblemJson.of(inspection.alerts()),
+        ChangeJson.of(inspection.missingFromFile()),
+        inspection.history().stream()
             .map(entry ->
                 new EntryJson(
                     entry.at().truncatedTo(ChronoUnit.SECONDS).toString(),
@@ -78,6 +78,6 @@ public record AutopilotJson(
                     ChangeJson.of(entry.changes()),
                     entry.detail()))
             .toList(),
-        round.instance().map(InstanceJson::of).orElse(null));
+        inspection.instance().map(InstanceJson::of).orElse(null));
   }
 }

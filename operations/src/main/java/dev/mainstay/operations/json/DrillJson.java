@@ -1,8 +1,8 @@
 package dev.mainstay.operations.json;
 
-import dev.mainstay.cluster.drill.Drill;
-import dev.mainstay.cluster.drill.DrillReport;
-import dev.mainstay.cluster.drill.NodeFigures;
+import dev.mainstay.features.drill.Drill;
+import dev.mainstay.features.drill.DrillReport;
+import dev.mainstay.features.drill.NodeFigures;
 import dev.mainstay.model.Failure;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -54,12 +54,7 @@ public final class EtcdJson {
    * @param location {@code local}, {@code master} or {@code bucket}
    */
   public record Backup(
-      @Nullable String host, String file, String location, Map<String, Object> backup) {
-    /** A backup on a master, or without a host on the control machine. */
-    public Backup(@Nullable String host, String file, Map<String, Object> backup) {
-      this(host, file, host == null ? "local" : "master", backup);
-    }
-  }
+      @Nullable String host, String file, String location, Map<String, Object> backup) {}
 
   /** The output of {@code etcd backup}. */
   public record Created(

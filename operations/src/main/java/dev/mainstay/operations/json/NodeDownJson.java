@@ -1,8 +1,8 @@
 package dev.mainstay.operations.json;
 
-import dev.mainstay.cluster.drill.nodedown.Impact;
-import dev.mainstay.cluster.drill.nodedown.NodeDownPlan;
-import dev.mainstay.cluster.drill.nodedown.NodeDownReport;
+import dev.mainstay.features.drill.nodedown.Impact;
+import dev.mainstay.features.drill.nodedown.NodeDownPlan;
+import dev.mainstay.features.drill.nodedown.NodeDownReport;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +61,8 @@ public record NodeDownJson(
 
   private static RowJson row(Impact row) {
     return new RowJson(
-        row.subject().id(),
-        row.finding().id(),
+        row.subject().word(),
+        row.finding().word(),
         DrillJson.millis(row.duration()),
         DrillJson.millis(row.span()),
         row.sent(),

@@ -3,7 +3,6 @@ package dev.mainstay.operations.json;
 import dev.mainstay.cluster.changes.ProveCertificates;
 import dev.mainstay.cluster.diff.FileDiff;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.servers.ServersFeature;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
@@ -25,15 +24,6 @@ public record PlanJson(
     @Nullable Certificates certificates,
     @Nullable List<FileJson> files,
     @Nullable ServersJson servers) {
-  /** A document without servers. */
-  public PlanJson(
-      int changes,
-      List<PhaseJson> phases,
-      @Nullable List<ProblemJson> problems,
-      @Nullable Certificates certificates,
-      @Nullable List<FileJson> files) {
-    this(changes, phases, problems, certificates, files, null);
-  }
 
   /**
    * The nodes whose servers all plans of the run create and delete, and the list price of all
@@ -48,9 +38,7 @@ public record PlanJson(
 
   private static @Nullable ServersJson serversOf(Proposal proposal) {
     return proposal
-        .spec()
-        .get(ServersFeature.FINDINGS)
-        .summary()
+        .servers()
         .map(summary ->
             new ServersJson(
                 summary.create(),
@@ -59,15 +47,6 @@ public record PlanJson(
                 summary.after().map(BigDecimal::doubleValue).orElse(null),
                 summary.currency()))
         .orElse(null);
-  }
-
-  /** A document without the changes of files. */
-  public PlanJson(
-      int changes,
-      List<PhaseJson> phases,
-      @Nullable List<ProblemJson> problems,
-      @Nullable Certificates certificates) {
-    this(changes, phases, problems, certificates, null);
   }
 
   /** One change of a file; see {@link FileDiff}. */

@@ -45,10 +45,6 @@ public record ProblemJson(
     }
   }
 
-  public ProblemJson(String severity, String where, String what, String advice, String code) {
-    this(severity, where, what, advice, code, null, null);
-  }
-
   public static List<ProblemJson> of(List<Problem> problems) {
     return of(problems, Causes.NONE);
   }

@@ -1,8 +1,8 @@
 package dev.mainstay.operations.json;
 
-import dev.mainstay.cluster.volumes.backup.BackupInfo;
-import dev.mainstay.cluster.volumes.backup.VolumeBackups;
-import dev.mainstay.cluster.volumes.status.VolumeList;
+import dev.mainstay.features.volumes.backup.BackupInfo;
+import dev.mainstay.features.volumes.backup.VolumeBackups;
+import dev.mainstay.features.volumes.status.VolumeList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,11 +1,13 @@
 package dev.mainstay.operations.run;
 
-import dev.mainstay.cluster.autopilot.logbook.LogbookStore;
-import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
+import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.lock.ClusterLock;
+import dev.mainstay.cluster.logbook.LogbookStore;
+import dev.mainstay.cluster.logbook.OutdatedFile;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.ssh.Hosts;
+import java.util.Map;
 
 /**
  * A plan that was made while holding the cluster lock. Closing it releases the lock.
@@ -27,6 +29,14 @@ public record LockedPlan(PreparedPlan prepared, StopSignal stop, Runnable unlock
   /** For a plan that has no master to hold a lock, or whose steps take the lock themselves. */
   public static LockedPlan withoutLock(PreparedPlan prepared) {
     return new LockedPlan(prepared, new StopSignal(), () -> {});
+  }
+
+  /** The plan of {@code run}, which holds the lock. {@code facts} are for the journal. */
+  public static LockedPlan of(ApplyChanges.Run run, Proposal proposal, Map<String, String> facts) {
+    return new LockedPlan(
+        new PreparedPlan(proposal, facts, (listeners, _) -> run.carryOut(listeners)),
+        run.stop(),
+        run::close);
   }
 
   /** Takes the lock, and releases it again if {@code planning} fails. */

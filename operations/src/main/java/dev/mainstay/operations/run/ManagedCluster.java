@@ -1,20 +1,23 @@
 package dev.mainstay.operations.run;
 
-import dev.mainstay.cluster.autopilot.logbook.OutdatedFile;
+import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.lock.ClusterLock;
-import dev.mainstay.cluster.servers.ServersFeature;
+import dev.mainstay.cluster.logbook.OutdatedFile;
 import dev.mainstay.engine.Runs;
+import dev.mainstay.features.servers.ServerFindings;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -23,16 +26,72 @@ import java.util.function.Function;
  *
  * @param file the cluster file; host keys and journals are stored in {@code .mainstay} beside it
  * @param transport opens SSH connections that verify the given host keys
+ * @param servers what its provider has reported
+ * @param writtenGroups the groups as the file specifies them, if {@code spec} has their servers
  */
 public record ManagedCluster(
     Path file,
     ClusterSpec spec,
     Function<KnownHosts, Hosts> transport,
     PlanChanges.BundleSource bundles,
-    Clock clock) {
+    Clock clock,
+    ServerFindings servers,
+    Optional<NodeGroups> writtenGroups) {
+  /** A cluster as its file specifies it. */
+  public ManagedCluster(
+      Path file,
+      ClusterSpec spec,
+      Function<KnownHosts, Hosts> transport,
+      PlanChanges.BundleSource bundles,
+      Clock clock) {
+    this(file, spec, transport, bundles, clock, ServerFindings.NONE, Optional.empty());
+  }
+
   /** The same cluster with another desired state. */
   public ManagedCluster with(ClusterSpec other) {
-    return new ManagedCluster(file, other, transport, bundles, clock);
+    return new ManagedCluster(file, other, transport, bundles, clock, servers, writtenGroups);
+  }
+
+  public ManagedCluster with(ServerFindings findings) {
+    return new ManagedCluster(file, spec, transport, bundles, clock, findings, writtenGroups);
+  }
+
+  /** The same cluster, reached through {@code other}. */
+  public ManagedCluster through(Function<KnownHosts, Hosts> other) {
+    return new ManagedCluster(file, spec, other, bundles, clock, servers, writtenGroups);
+  }
+
+  /** The same cluster with the servers in {@code current}. */
+  public ManagedCluster located(ClusterSpec current, ServerFindings findings) {
+    return new ManagedCluster(
+        file,
+        current,
+        transport,
+        bundles,
+        clock,
+        findings,
+        writtenGroups.or(() -> Optional.of(spec.get(NodeGroups.KEY))));
+  }
+
+  /**
+   * Undoes {@link #located}. An ID that was only guessed must not look like one that the user has
+   * set.
+   */
+  public ManagedCluster asWritten() {
+    return writtenGroups
+        .map(groups ->
+            new ManagedCluster(
+                file,
+                NodeGroups.withoutServers(spec).with(NodeGroups.KEY, groups),
+                transport,
+                bundles,
+                clock))
+        .orElse(this);
+  }
+
+  /** Plans and runs the changes of its nodes. */
+  public ApplyChanges changes(Hosts hosts) {
+    return new ApplyChanges(hosts, home(), Owner.thisProcess(clock), clock);
   }
 
   public ClusterHome home() {
@@ -45,7 +104,7 @@ public record ManagedCluster(
 
   /** Takes the cluster lock for this process. The caller closes it. */
   public ClusterLock lock(Hosts hosts) throws InterruptedException {
-    ServersFeature.refuseUnproven(spec);
+    servers.refuseUnproven();
     OutdatedFile.refuseIfLost(hosts, spec, home());
     return ClusterLock.take(spec, hosts, Owner.thisProcess(clock), clock);
   }

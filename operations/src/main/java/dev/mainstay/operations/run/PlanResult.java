@@ -8,8 +8,8 @@ import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.SuggestedCommand;
+import dev.mainstay.model.Worded;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -27,17 +27,12 @@ public record PlanResult(
     Duration elapsed) {
 
   /** How a plan ended. */
-  public enum Outcome {
+  public enum Outcome implements Worded {
     /** Every step succeeded, or there was none. Hosts may still have been unreachable. */
     DONE,
     FAILED,
     INTERRUPTED,
-    DECLINED;
-
-    /** The constant in lower case, as in the journal. */
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    DECLINED
   }
 
   static PlanResult withoutSteps(Proposal proposal, Outcome outcome) {

@@ -1,22 +1,18 @@
 package dev.mainstay.operations.run;
 
-import dev.mainstay.cluster.changes.ApplyChanges;
-import dev.mainstay.cluster.nodes.gate.Consent;
-import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.engine.Journal;
-import dev.mainstay.engine.RunListener;
+import dev.mainstay.cluster.gate.Consent;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.ssh.Hosts;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Mutable: runs the plans of one operation.
@@ -35,7 +31,10 @@ public final class PlanRunner {
   public static final String OWNER = "owner";
   public static final String NESTED = "nested";
 
-  private ManagedCluster cluster;
+  /** What the run changes, if its steps do not say that well. */
+  public static final String CHANGES = "changes";
+
+  private final ManagedCluster cluster;
   private final RunObserver observer;
   private final StopSignal stop;
   private final List<PlanResult> results = new ArrayList<>();
@@ -48,11 +47,6 @@ public final class PlanRunner {
     this.approval = approval;
     this.observer = observer;
     this.stop = stop;
-  }
-
-  /** Whether a person reviews the next plan. */
-  public boolean isReviewed() {
-    return consent() == Consent.Level.REVIEWED;
   }
 
   /** How the next plan is confirmed. */
@@ -69,14 +63,10 @@ public final class PlanRunner {
     approval = Approval.UNATTENDED;
   }
 
-  /** Records all later plans as parts of a step of another run, which is the one to resume. */
-  public void markAsNested() {
+  /** Records its plans as parts of an outline, which is the run to resume. */
+  PlanRunner nested() {
     isNested = true;
-  }
-
-  /** Later plans are for the same cluster with other nodes. */
-  public void switchTo(ManagedCluster other) {
-    cluster = other;
+    return this;
   }
 
   /** The results of all plans so far. */
@@ -84,15 +74,46 @@ public final class PlanRunner {
     return new RunResult(results);
   }
 
+  PlanResult last() {
+    return results.getLast();
+  }
+
   /**
-   * Runs one plan.
+   * Runs one plan that is not part of a loop.
    *
    * @param command the name of the run in the journal
    * @param replaced as for {@link ManagedCluster#connect(Set)}
    */
   public PlanResult run(String command, Set<NodeName> replaced, LockedPlan.Source source)
       throws InterruptedException {
-    PlanResult result = approveAndRun(command, replaced, source);
+    return finish(
+        approve(
+            cluster,
+            replaced,
+            source,
+            (hosts, locked) -> execute(command, cluster, hosts, locked),
+            Function.identity()));
+  }
+
+  /** Runs the plan of {@code round}. If that is an outline, it is only opened. */
+  Optional<Outline> start(String command, Round round) throws InterruptedException {
+    Function<PlanResult, Optional<Outline>> ended =
+        result -> {
+          finish(result);
+          return Optional.empty();
+        };
+    return approve(
+        round.cluster(),
+        round.replaced(),
+        hosts -> round.open(hosts, consent()),
+        (hosts, locked) ->
+            Outline.isOutline(locked.prepared().proposal().plan())
+                ? Optional.of(new Outline(round, record(command, round.cluster(), locked), stop))
+                : ended.apply(execute(command, round.cluster(), hosts, locked)),
+        ended);
+  }
+
+  PlanResult finish(PlanResult result) {
     if (approval instanceof Approval.Given && !result.steps().isEmpty()) {
       approveRemainingPlans();
     }
@@ -101,19 +122,31 @@ public final class PlanRunner {
     return result;
   }
 
-  private PlanResult approveAndRun(String command, Set<NodeName> replaced, LockedPlan.Source source)
+  /** What happens to an approved plan while the lock is held. */
+  private interface Start<T> {
+    T run(Hosts hosts, LockedPlan locked) throws InterruptedException;
+  }
+
+  /** {@code otherwise} gets the result of a plan that is empty, interrupted or declined. */
+  private <T> T approve(
+      ManagedCluster target,
+      Set<NodeName> replaced,
+      LockedPlan.Source source,
+      Start<T> start,
+      Function<PlanResult, T> otherwise)
       throws InterruptedException {
     if (stop.isRequested() && !results.isEmpty()) {
-      return PlanResult.withoutSteps(results.getLast().proposal(), PlanResult.Outcome.INTERRUPTED);
+      return otherwise.apply(
+          PlanResult.withoutSteps(results.getLast().proposal(), PlanResult.Outcome.INTERRUPTED));
     }
     Optional<String> answered = Optional.empty();
     while (true) {
       Proposal proposal;
-      try (Hosts hosts = cluster.connect(replaced);
+      try (Hosts hosts = target.connect(replaced);
           LockedPlan locked = source.open(hosts)) {
         proposal = locked.prepared().proposal();
         if (answered.isPresent() && answered.get().equals(proposal.digest())) {
-          return execute(command, hosts, locked);
+          return start.run(hosts, locked);
         }
         answered.ifPresent(_ ->
             observer.note(
@@ -122,18 +155,18 @@ public final class PlanRunner {
                         + " not run.")));
         observer.planned(proposal);
         if (proposal.plan().isEmpty()) {
-          return PlanResult.withoutSteps(proposal, PlanResult.Outcome.DONE);
+          return otherwise.apply(PlanResult.withoutSteps(proposal, PlanResult.Outcome.DONE));
         }
         if (stop.isRequested()) {
-          return PlanResult.withoutSteps(proposal, PlanResult.Outcome.INTERRUPTED);
+          return otherwise.apply(PlanResult.withoutSteps(proposal, PlanResult.Outcome.INTERRUPTED));
         }
         if (!(approval instanceof Approval.Ask)) {
           refuseIfChanged(proposal);
-          return execute(command, hosts, locked);
+          return start.run(hosts, locked);
         }
       }
       if (approval instanceof Approval.Ask ask && !ask.isApproved().test(proposal)) {
-        return PlanResult.withoutSteps(proposal, PlanResult.Outcome.DECLINED);
+        return otherwise.apply(PlanResult.withoutSteps(proposal, PlanResult.Outcome.DECLINED));
       }
       answered = Optional.of(proposal.digest());
     }
@@ -148,53 +181,34 @@ public final class PlanRunner {
     }
   }
 
-  private PlanResult execute(String command, Hosts hosts, LockedPlan locked)
+  private PlanResult execute(String command, ManagedCluster target, Hosts hosts, LockedPlan locked)
       throws InterruptedException {
-    Optional<Failure> lost = locked.stop().forbids();
-    if (lost.isPresent()) {
-      throw lost.get();
-    }
-    return new SharedHistory(cluster)
+    Failure.throwIfPresent(locked.stop().forbids());
+    stop.forwardTo(locked.stop());
+    return new SharedHistory(target)
         .record(
-            hosts, command, locked.prepared().proposal(), () -> runWithJournal(command, locked));
+            hosts,
+            command,
+            locked.prepared(),
+            () -> {
+              try (Recording recording = record(command, target, locked)) {
+                return recording.end(
+                    locked.prepared().work().run(recording.listeners(), locked.stop()),
+                    locked.stop());
+              }
+            });
   }
 
-  private PlanResult runWithJournal(String command, LockedPlan locked) throws InterruptedException {
+  private Recording record(String command, ManagedCluster target, LockedPlan locked) {
     Proposal proposal = locked.prepared().proposal();
     Map<String, String> facts = new HashMap<>(locked.prepared().facts());
     facts.put(COMMAND, command);
     facts.put(RESUME, proposal.wording().resume().toString());
-    facts.put(OWNER, Owner.thisProcess(cluster.clock()));
-    facts.put("file", cluster.file().toAbsolutePath().normalize().toString());
+    facts.put(OWNER, Owner.thisProcess(target.clock()));
+    facts.put("file", target.file().toAbsolutePath().normalize().toString());
     if (isNested) {
       facts.put(NESTED, "true");
     }
-    stop.forwardTo(locked.stop());
-    try (Journal<Action> journal = cluster.runs().start(facts, cluster.clock())) {
-      journal.planned(proposal.plan());
-      List<RunListener<Action>> listeners = new ArrayList<>(List.of(journal));
-      listeners.addAll(observer.starting(proposal));
-      long start = System.nanoTime();
-      ApplyChanges.Result result = locked.prepared().work().run(listeners, locked.stop());
-      PlanResult.Outcome outcome =
-          result.isDone()
-              ? PlanResult.Outcome.DONE
-              : locked.stop().isRequested()
-                  ? PlanResult.Outcome.INTERRUPTED
-                  : PlanResult.Outcome.FAILED;
-      try {
-        journal.end(outcome.word());
-      } catch (Failure unwritable) {
-        // the user must still learn what the steps did
-        observer.note(unwritable.report());
-        outcome = PlanResult.Outcome.FAILED;
-      }
-      return new PlanResult(
-          proposal,
-          outcome,
-          result.steps(),
-          result.certificates(),
-          Duration.ofNanos(System.nanoTime() - start));
-    }
+    return Recording.start(target, proposal, facts, observer);
   }
 }

@@ -2,12 +2,15 @@ package dev.mainstay.operations.run;
 
 import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * A proposal and the code that runs it.
@@ -32,5 +35,13 @@ public record PreparedPlan(Proposal proposal, Map<String, String> facts, Work wo
         proposal,
         Map.of(),
         (listeners, stop) -> new ApplyChanges.Result(steps.run(listeners, stop)));
+  }
+
+  /** {@code runner} returns what runs a single step. */
+  public static PreparedPlan running(
+      Proposal proposal, Function<StopSignal, StepRunner<Action>> runner) {
+    return of(
+        proposal,
+        (listeners, stop) -> new Apply<>(runner.apply(stop), listeners, stop).run(proposal.plan()));
   }
 }

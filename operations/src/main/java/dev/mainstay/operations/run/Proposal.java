@@ -3,6 +3,7 @@ package dev.mainstay.operations.run;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.Step;
+import dev.mainstay.features.servers.ServerPlan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  *     may be empty
  * @param replacedDigest identifies the stored configuration that the plan replaces; empty if the
  *     cluster already stores the desired one
+ * @param servers what the whole run creates and deletes at the provider
  */
 public record Proposal(
     ClusterSpec spec,
@@ -35,7 +37,8 @@ public record Proposal(
     Optional<String> danger,
     Wording wording,
     String contentDigest,
-    String replacedDigest) {
+    String replacedDigest,
+    Optional<ServerPlan.Summary> servers) {
   /**
    * How an operation describes its outcomes.
    *
@@ -56,19 +59,6 @@ public record Proposal(
     notes = List.copyOf(notes);
   }
 
-  /** A proposal that replaces no stored configuration. */
-  public Proposal(
-      ClusterSpec spec,
-      Plan<Action> plan,
-      List<Problem> warnings,
-      List<Failure> unreachable,
-      List<Message> notes,
-      Optional<String> danger,
-      Wording wording,
-      String contentDigest) {
-    this(spec, plan, warnings, unreachable, notes, danger, wording, contentDigest, "");
-  }
-
   /** A proposal whose steps use no other data. */
   public Proposal(
       ClusterSpec spec,
@@ -78,7 +68,7 @@ public record Proposal(
       List<Message> notes,
       Optional<String> danger,
       Wording wording) {
-    this(spec, plan, warnings, unreachable, notes, danger, wording, "");
+    this(spec, plan, warnings, unreachable, notes, danger, wording, "", "", Optional.empty());
   }
 
   /** This proposal, whose steps use {@code contents}. */
@@ -92,12 +82,23 @@ public record Proposal(
         danger,
         wording,
         PlanDigest.sha256(contents),
-        replacedDigest);
+        replacedDigest,
+        servers);
   }
 
   /** A proposal that needs no explanation and destroys no data. */
   public Proposal(ClusterSpec spec, Plan<Action> plan, List<Failure> unreachable, Wording wording) {
     this(spec, plan, List.of(), unreachable, List.of(), Optional.empty(), wording);
+  }
+
+  /** A proposal without warnings that leaves out no host. */
+  public Proposal(
+      ClusterSpec spec,
+      Plan<Action> plan,
+      List<Message> notes,
+      Optional<String> danger,
+      Wording wording) {
+    this(spec, plan, List.of(), List.of(), notes, danger, wording);
   }
 
   /**
@@ -132,6 +133,23 @@ public record Proposal(
   /** This proposal with another {@link #replacedDigest}. */
   public Proposal replacing(String digest) {
     return new Proposal(
-        spec, plan, warnings, unreachable, notes, danger, wording, contentDigest, digest);
+        spec, plan, warnings, unreachable, notes, danger, wording, contentDigest, digest, servers);
+  }
+
+  /** This proposal with {@code summary} as its {@link #servers}, and as its first note. */
+  public Proposal summarizing(Optional<ServerPlan.Summary> summary) {
+    List<Message> all =
+        Stream.concat(summary.map(ServerPlan.Summary::text).stream(), notes.stream()).toList();
+    return new Proposal(
+        spec,
+        plan,
+        warnings,
+        unreachable,
+        all,
+        danger,
+        wording,
+        contentDigest,
+        replacedDigest,
+        summary);
   }
 }

@@ -1,12 +1,10 @@
 package dev.mainstay.operations.run;
 
-import dev.mainstay.cluster.autopilot.AutopilotFeature;
 import dev.mainstay.cluster.history.ReadHistory;
 import dev.mainstay.cluster.history.RecordRun;
 import dev.mainstay.cluster.history.RunRecord;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.engine.Phase;
-import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.ssh.Hosts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,11 +50,12 @@ public record SharedHistory(ManagedCluster cluster) {
         new RecordRun(hosts, cluster.spec(), List.of()), started(command, detail), work, outcomeOf);
   }
 
-  PlanResult record(Hosts hosts, String command, Proposal proposal, Work<PlanResult> work)
+  PlanResult record(Hosts hosts, String command, PreparedPlan plan, Work<PlanResult> work)
       throws InterruptedException {
+    Proposal proposal = plan.proposal();
     return record(
         new RecordRun(hosts, cluster.spec(), proposal.unreachable()),
-        started(command, describe(proposal)),
+        started(command, plan.facts().getOrDefault(PlanRunner.CHANGES, describe(proposal))),
         work,
         PlanResult::outcome);
   }
@@ -103,20 +102,14 @@ public record SharedHistory(ManagedCluster cluster) {
         "");
   }
 
-  /** What autopilot changes, or else the number of steps and the phases. */
-  private String describe(Proposal proposal) {
+  /** The number of steps and the phases. */
+  private static String describe(Proposal proposal) {
     int steps = proposal.plan().steps().size();
-    return cluster
-        .spec()
-        .get(AutopilotFeature.OWN_CHANGES)
-        .map(changes -> Change.describe(changes))
-        .orElseGet(() ->
-            proposal.plan().phases().stream()
-                .filter(phase -> !phase.steps().isEmpty())
-                .map(Phase::title)
-                .distinct()
-                .collect(
-                    Collectors.joining(", ", steps + (steps == 1 ? " step: " : " steps: "), "")));
+    return proposal.plan().phases().stream()
+        .filter(phase -> !phase.steps().isEmpty())
+        .map(Phase::title)
+        .distinct()
+        .collect(Collectors.joining(", ", steps + (steps == 1 ? " step: " : " steps: "), ""));
   }
 
   /** Reads from the nodes that {@code status} has reached. See {@link ReadHistory#read}. */

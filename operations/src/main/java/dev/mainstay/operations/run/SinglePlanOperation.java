@@ -1,6 +1,6 @@
 package dev.mainstay.operations.run;
 
-import dev.mainstay.cluster.nodes.gate.Consent;
+import dev.mainstay.cluster.gate.Consent;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.ssh.Hosts;
 import java.util.Set;

@@ -2,22 +2,20 @@ package dev.mainstay.operations.servers;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.nodes.gate.Consent;
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.nodes.gate.LossGate;
-import dev.mainstay.cluster.nodes.gate.RemovalGate;
+import dev.mainstay.cluster.gate.Consent;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.cluster.gate.LossGate;
+import dev.mainstay.cluster.gate.RemovalGate;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.providers.Resource;
-import dev.mainstay.cluster.servers.Departure;
-import dev.mainstay.cluster.servers.Inventory;
-import dev.mainstay.cluster.servers.Prices;
-import dev.mainstay.cluster.servers.ServerError;
-import dev.mainstay.cluster.servers.ServerPlan;
-import dev.mainstay.cluster.servers.ServerSteps;
-import dev.mainstay.cluster.servers.ServersFeature;
-import dev.mainstay.cluster.servers.ServersFeature.Findings;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.features.servers.Departure;
+import dev.mainstay.features.servers.Inventory;
+import dev.mainstay.features.servers.Prices;
+import dev.mainstay.features.servers.ServerError;
+import dev.mainstay.features.servers.ServerPlan;
+import dev.mainstay.features.servers.ServerSteps;
+import dev.mainstay.features.servers.providers.Resource;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -78,7 +76,7 @@ public final class DestroyOperation implements Operation {
   public RunResult run(Approval approval, RunObserver observer, StopSignal stop)
       throws InterruptedException {
     ManagedCluster cluster = provided.cluster();
-    PlanRunner runner = new PlanRunner(cluster.with(provided.file()), approval, observer, stop);
+    PlanRunner runner = new PlanRunner(cluster, approval, observer, stop);
     PlanResult result =
         runner.run(
             "destroy",
@@ -120,10 +118,7 @@ public final class DestroyOperation implements Operation {
             departures.stream().map(Departure::node).collect(Collectors.toSet()),
             request.acceptedLosses(),
             request.abandonsVolumes());
-    Optional<Failure> refusal = new LossGate(consent).refusal(losses, request.arguments());
-    if (refusal.isPresent()) {
-      throw refusal.get();
-    }
+    Failure.throwIfPresent(new LossGate(consent).refusal(losses, request.arguments()));
     List<Resource> resources = steps.servers().resources();
     // Forgetting a cluster needs a confirmation too, because the credentials may be those of
     // another project.
@@ -158,19 +153,21 @@ public final class DestroyOperation implements Operation {
                 + String.join(", ", costs)
                 + ".";
     return new Proposal(
-        file.with(ServersFeature.FINDINGS, new Findings(List.of(), summary, false)),
-        plan,
-        losses.stream().map(Loss::warning).toList(),
-        List.of(),
-        summary.map(ServerPlan.Summary::text).stream().toList(),
-        Optional.of(
-            "This deletes the servers of cluster %s with all their data, including the etcd backups on its masters."
-                    .formatted(file.name())
-                + Loss.danger(losses).map(" "::concat).orElse("")),
-        new Proposal.Wording(
-            Message.from("Nothing to delete. The provider lists nothing of this cluster." + rest),
-            Message.from("The cluster and its servers are deleted." + rest),
-            mainstay(request.arguments())));
+            file,
+            plan,
+            losses.stream().map(Loss::warning).toList(),
+            List.of(),
+            List.of(),
+            Optional.of(
+                "This deletes the servers of cluster %s with all their data, including the etcd backups on its masters."
+                        .formatted(file.name())
+                    + Loss.danger(losses).map(" "::concat).orElse("")),
+            new Proposal.Wording(
+                Message.from(
+                    "Nothing to delete. The provider lists nothing of this cluster." + rest),
+                Message.from("The cluster and its servers are deleted." + rest),
+                mainstay(request.arguments())))
+        .summarizing(summary);
   }
 
   /**
@@ -202,10 +199,7 @@ public final class DestroyOperation implements Operation {
   }
 
   private void refuseUnsafe(ClusterSpec file, Inventory inventory) {
-    Optional<Failure> unproven = inventory.unproven(file);
-    if (unproven.isPresent()) {
-      throw unproven.get();
-    }
+    Failure.throwIfPresent(inventory.unproven(file));
     if (inventory.state() == Inventory.State.RUNNING
         && NodeGroups.listedNodes(file).stream().anyMatch(NodeSpec::isMaster)) {
       throw new Failure.Refused(

@@ -1,7 +1,7 @@
 package dev.mainstay.operations.servers;
 
-import dev.mainstay.cluster.nodes.gate.LossGate;
-import dev.mainstay.cluster.volumes.VolumeHandling;
+import dev.mainstay.cluster.gate.LossGate;
+import dev.mainstay.cluster.gate.VolumeHandling;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;

@@ -1,15 +1,15 @@
 package dev.mainstay.operations.servers;
 
 import dev.mainstay.cluster.api.ApiLists;
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.providers.Server;
-import dev.mainstay.cluster.servers.Inventory;
-import dev.mainstay.cluster.servers.Labels;
-import dev.mainstay.cluster.servers.removal.LastBackup;
-import dev.mainstay.cluster.servers.removal.ServerData;
-import dev.mainstay.cluster.volumes.ClaimName;
-import dev.mainstay.cluster.volumes.ClusterVolumes;
-import dev.mainstay.cluster.volumes.Volume;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.cluster.nodes.data.ClaimName;
+import dev.mainstay.features.servers.Inventory;
+import dev.mainstay.features.servers.Labels;
+import dev.mainstay.features.servers.providers.Server;
+import dev.mainstay.features.servers.removal.LastBackup;
+import dev.mainstay.features.servers.removal.ServerData;
+import dev.mainstay.features.volumes.ClusterVolumes;
+import dev.mainstay.features.volumes.Volume;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;

@@ -1,23 +1,25 @@
 package dev.mainstay.operations.servers;
 
-import dev.mainstay.cluster.nodes.gate.Consent;
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.nodes.gate.RemovalGate;
+import dev.mainstay.cluster.changes.RunOptions;
+import dev.mainstay.cluster.gate.Consent;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.cluster.gate.RemovalGate;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.providers.ProviderError;
-import dev.mainstay.cluster.providers.Server;
 import dev.mainstay.cluster.remote.QueryError;
-import dev.mainstay.cluster.servers.Departure;
-import dev.mainstay.cluster.servers.Inventory;
-import dev.mainstay.cluster.servers.Inventory.State;
-import dev.mainstay.cluster.servers.Labels;
-import dev.mainstay.cluster.servers.OwnLoadBalancer;
-import dev.mainstay.cluster.servers.PlanServers;
-import dev.mainstay.cluster.servers.Prices;
-import dev.mainstay.cluster.servers.ServerError;
-import dev.mainstay.cluster.servers.ServerPlan;
-import dev.mainstay.cluster.servers.ServerSteps;
 import dev.mainstay.engine.Reason;
+import dev.mainstay.features.servers.Departure;
+import dev.mainstay.features.servers.Inventory;
+import dev.mainstay.features.servers.Inventory.State;
+import dev.mainstay.features.servers.Labels;
+import dev.mainstay.features.servers.OwnLoadBalancer;
+import dev.mainstay.features.servers.PlanServers;
+import dev.mainstay.features.servers.Prices;
+import dev.mainstay.features.servers.ServerError;
+import dev.mainstay.features.servers.ServerPlan;
+import dev.mainstay.features.servers.ServerSteps;
+import dev.mainstay.features.servers.providers.ProviderError;
+import dev.mainstay.features.servers.providers.Server;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.MachineSpec;
 import dev.mainstay.model.NodeName;
@@ -45,13 +47,24 @@ import java.util.stream.Collectors;
  * @param failedOrder why this run orders no more servers
  */
 record FindServerChanges(
-    ProvidedCluster provided,
-    NodeApply nodes,
-    ServerRequest request,
-    Optional<Failure> failedOrder) {
+    ProvidedCluster provided, RunOptions request, Optional<Failure> failedOrder) {
+  ClusterSpec file() {
+    return provided.file();
+  }
+
+  /** The nodes of groups in {@code --replace}. */
+  Set<NodeName> replaced() {
+    return request.replacedServers(file());
+  }
+
+  /** Whether the run is limited to the creation of servers. */
+  boolean onlyCreates() {
+    return request.only().equals(List.of(ServerSteps.CREATE));
+  }
+
   ServerChanges find(Consent.Level level) throws InterruptedException {
     Inventory inventory = inventory();
-    Consent consent = request.consent(level);
+    Consent consent = request.replacing(replaced()).consent(level);
     if (!inventory.doubt().isEmpty()) {
       return inDoubt(inventory, consent);
     }
@@ -76,18 +89,13 @@ record FindServerChanges(
     }
     RemovalGate gate = new RemovalGate(consent, false, false);
     if (!wanted.orders().isEmpty()) {
-      steps = provided.withEarlierAdministrators(steps, inventory.current(request.file()));
+      steps = provided.withEarlierAdministrators(steps, inventory.current(file()));
     }
     List<Problem> lockouts = provided.lockouts(inventory);
     ServerChanges changes =
         new ServerChanges(this, inventory, steps, wanted, gate, shared, lockouts);
     if (inventory.state() != State.RUNNING) {
-      changes
-          .plan()
-          .shortage()
-          .ifPresent(shortage -> {
-            throw shortage;
-          });
+      Failure.throwIfPresent(changes.plan().shortage());
       return changes;
     }
     ServerChanges waiting =
@@ -109,20 +117,18 @@ record FindServerChanges(
       return Optional.of(inventory.refusal().asProblem().asWarning());
     }
     ServerSteps steps = steps(inventory);
-    orderable(plan(inventory, steps.prices(), Map.of(), Map.of()))
-        .within(request.file().get(NodeGroups.KEY).maxMonthly(), inventory, steps.prices())
-        .shortage()
-        .ifPresent(shortage -> {
-          throw shortage;
-        });
+    Failure.throwIfPresent(
+        orderable(plan(inventory, steps.prices(), Map.of(), Map.of()))
+            .within(file().get(NodeGroups.KEY).maxMonthly(), inventory, steps.prices())
+            .shortage());
     steps.prepare(true);
     return Optional.empty();
   }
 
   private Inventory inventory() throws InterruptedException {
-    Inventory inventory = provided.inventory(request.replaced());
+    Inventory inventory = provided.inventory(replaced());
     RefuseSecondCluster guard = new RefuseSecondCluster(provided, inventory);
-    guard.check(request);
+    guard.check(onlyCreates() || !replaced().isEmpty());
     provided.rememberLogins(inventory);
     if (!inventory.doubt().isEmpty() && !guard.hasMasters()) {
       throw provided.withoutMasters(inventory);
@@ -133,8 +139,8 @@ record FindServerChanges(
   private ServerSteps steps(Inventory inventory) throws InterruptedException {
     Inventory owner =
         inventory.id().isEmpty() ? inventory.owning(UUID.randomUUID().toString()) : inventory;
-    ServerSteps steps = provided.steps(owner, Prices.query(provided.provider(), request.file()));
-    return OwnLoadBalancer.isWanted(request.file()) && inventory.balancer().isEmpty()
+    ServerSteps steps = provided.steps(owner, Prices.query(provided.provider(), file()));
+    return OwnLoadBalancer.isWanted(file()) && inventory.balancer().isEmpty()
         ? provided.steps(
             owner,
             new Prices(
@@ -144,7 +150,7 @@ record FindServerChanges(
 
   private boolean canAffordBalancer(ServerPlan plan, Inventory inventory, Prices prices) {
     return prices.newBalancer().isEmpty()
-        || plan.within(request.file().get(NodeGroups.KEY).maxMonthly(), inventory, prices)
+        || plan.within(file().get(NodeGroups.KEY).maxMonthly(), inventory, prices)
             .shortage()
             .filter(why -> why.code() == ServerError.MONTHLY_LIMIT_EXCEEDED)
             .isEmpty();
@@ -155,15 +161,14 @@ record FindServerChanges(
       Prices prices,
       Map<String, List<Loss>> data,
       Map<String, Map<String, Long>> moves) {
-    return new PlanServers(request.file(), inventory, prices, data, moves)
-        .plan(request.removable(), request.replaced());
+    return new PlanServers(file(), inventory, prices, data, moves)
+        .plan(request.removable(), replaced());
   }
 
   /** Any server of a group that loses one may be the better choice. */
   private ServerPlan withData(Inventory inventory, Prices prices) throws InterruptedException {
     ServerPlan blind = plan(inventory, prices, Map.of(), Map.of());
-    Function<NodeName, Optional<NodeGroup>> groupOf =
-        name -> NodeGroups.groupOf(request.file(), name);
+    Function<NodeName, Optional<NodeGroup>> groupOf = name -> NodeGroups.groupOf(file(), name);
     Set<Optional<NodeGroup>> groups =
         blind
             .removals()
@@ -214,7 +219,7 @@ record FindServerChanges(
     try {
       for (MachineSpec machine :
           plan.orders().stream()
-              .map(order -> NodeGroups.machineOf(request.file(), order.group()))
+              .map(order -> NodeGroups.machineOf(file(), order.group()))
               .distinct()
               .toList()) {
         provided.provider().verify(machine);
@@ -252,7 +257,7 @@ record FindServerChanges(
             StepReason.ADDON_UNWANTED);
     try {
       return !leaving.isEmpty()
-          && waiting.preview(List.of(), false).proposal().plan().steps().stream()
+          && waiting.pendingWork().plan().steps().stream()
               .anyMatch(step -> first.contains(step.reason()) && !leaving.contains(step.node()));
     } catch (Failure _) {
       // The cause may be a node that leaves. Otherwise, the next plan fails in the same way.
@@ -272,7 +277,7 @@ record FindServerChanges(
         this,
         inventory,
         steps,
-        ServerPlan.ofMembers(request.file(), inventory, request.removable()),
+        ServerPlan.ofMembers(file(), inventory, request.removable()),
         new RemovalGate(consent, true, false),
         mayBeLockedOut ? steps.prepare(true) : List.of(),
         provided.lockouts(inventory));

@@ -3,15 +3,16 @@ package dev.mainstay.operations.servers;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.ChangeError;
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.nodes.gate.LossGate;
-import dev.mainstay.cluster.nodes.gate.Removal;
-import dev.mainstay.cluster.nodes.gate.RemovalGate;
-import dev.mainstay.cluster.nodes.gate.RemovalGate.Verdict;
-import dev.mainstay.cluster.servers.Departure;
-import dev.mainstay.cluster.servers.ServerError;
-import dev.mainstay.cluster.servers.ServerSteps;
-import dev.mainstay.cluster.volumes.VolumeHandling;
+import dev.mainstay.cluster.changes.RunOptions;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.cluster.gate.LossGate;
+import dev.mainstay.cluster.gate.Removal;
+import dev.mainstay.cluster.gate.RemovalGate;
+import dev.mainstay.cluster.gate.RemovalGate.Verdict;
+import dev.mainstay.cluster.gate.VolumeHandling;
+import dev.mainstay.features.servers.Departure;
+import dev.mainstay.features.servers.ServerError;
+import dev.mainstay.features.servers.ServerSteps;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
@@ -97,7 +98,7 @@ record HeldRemovals(RemovalGate gate, List<Departure> members, ServerSteps steps
             hasData ? "Move the data first. To lose it instead" : "To delete them",
             mainstay(
                 "apply"
-                    + options("--remove", Stream.concat(named, names(held)))
+                    + RunOptions.options("--remove", Stream.concat(named, names(held)).toList())
                     + accepting(
                         Stream.concat(held.stream(), members.stream().filter(this::isNamed)))
                     + " --yes")));
@@ -119,7 +120,10 @@ record HeldRemovals(RemovalGate gate, List<Departure> members, ServerSteps steps
         "these nodes are not replaced, because they have local data:" + list(held),
         Message.of(
             "Move the data first. To lose it instead, run %s.",
-            mainstay("apply" + options("--replace", names(held)) + accepting(held.stream()))));
+            mainstay(
+                "apply"
+                    + RunOptions.options("--replace", names(held).toList())
+                    + accepting(held.stream()))));
   }
 
   private String list(List<Departure> held) {
@@ -134,9 +138,5 @@ record HeldRemovals(RemovalGate gate, List<Departure> members, ServerSteps steps
 
   private static Stream<NodeName> names(List<Departure> held) {
     return held.stream().map(Departure::node);
-  }
-
-  private static String options(String option, Stream<NodeName> names) {
-    return names.sorted().map(name -> " " + option + " " + name).collect(Collectors.joining());
   }
 }

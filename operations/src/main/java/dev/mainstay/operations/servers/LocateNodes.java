@@ -1,6 +1,6 @@
 package dev.mainstay.operations.servers;
 
-import dev.mainstay.cluster.servers.ServerError;
+import dev.mainstay.features.servers.ServerError;
 import dev.mainstay.model.Failure;
 import dev.mainstay.operations.run.ManagedCluster;
 import java.time.Duration;

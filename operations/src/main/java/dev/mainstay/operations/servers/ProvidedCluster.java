@@ -1,31 +1,29 @@
 package dev.mainstay.operations.servers;
 
-import dev.mainstay.cluster.logins.LoginSource;
-import dev.mainstay.cluster.logins.ReadKeys;
 import dev.mainstay.cluster.nodes.remove.KnownLogins;
-import dev.mainstay.cluster.providers.LoadBalancer;
-import dev.mainstay.cluster.providers.Provider;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.servers.Inventory;
-import dev.mainstay.cluster.servers.Member;
-import dev.mainstay.cluster.servers.OwnLoadBalancer;
-import dev.mainstay.cluster.servers.OwnServers;
-import dev.mainstay.cluster.servers.Prices;
-import dev.mainstay.cluster.servers.ProviderTypes;
-import dev.mainstay.cluster.servers.ServerError;
-import dev.mainstay.cluster.servers.ServerHealth;
-import dev.mainstay.cluster.servers.ServerSteps;
-import dev.mainstay.cluster.servers.ServersFeature;
-import dev.mainstay.cluster.servers.ServersFeature.Findings;
-import dev.mainstay.cluster.servers.StoredCluster;
-import dev.mainstay.cluster.servers.TakeInventory;
-import dev.mainstay.cluster.servers.removal.ServerData;
+import dev.mainstay.features.servers.Inventory;
+import dev.mainstay.features.servers.Member;
+import dev.mainstay.features.servers.OwnLoadBalancer;
+import dev.mainstay.features.servers.OwnServers;
+import dev.mainstay.features.servers.Prices;
+import dev.mainstay.features.servers.ProviderTypes;
+import dev.mainstay.features.servers.ServerError;
+import dev.mainstay.features.servers.ServerFindings;
+import dev.mainstay.features.servers.ServerHealth;
+import dev.mainstay.features.servers.ServerSteps;
+import dev.mainstay.features.servers.StoredCluster;
+import dev.mainstay.features.servers.TakeInventory;
+import dev.mainstay.features.servers.logins.LoginSource;
+import dev.mainstay.features.servers.logins.ReadKeys;
+import dev.mainstay.features.servers.providers.LoadBalancer;
+import dev.mainstay.features.servers.providers.Provider;
+import dev.mainstay.features.servers.removal.ServerData;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
-import dev.mainstay.model.Setting;
 import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.model.provider.ProviderAccess;
@@ -51,6 +49,10 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
   /** The content of servers.json. Its loss matters only while the provider is down. */
   private record Remembered(Inventory inventory, Prices prices, long at) {}
 
+  public ProvidedCluster {
+    cluster = cluster.asWritten();
+  }
+
   public static Optional<ProvidedCluster> of(ManagedCluster cluster) {
     return cluster
         .spec()
@@ -75,12 +77,8 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
         && !current.masters().getFirst().hasMachine()) {
       throw withoutMasters(inventory);
     }
-    return cluster.with(
-        current
-            .with(
-                ServersFeature.FINDINGS,
-                Findings.of(new ServerHealth(file(), known.inventory()).problems(known.prices())))
-            .with(AS_WRITTEN, Optional.of(file())));
+    return cluster.located(
+        current, ServerFindings.of(new ServerHealth(file(), inventory).problems(known.prices())));
   }
 
   /**
@@ -116,21 +114,9 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
     }
   }
 
-  /** An ID that was only guessed must not look like one that the user has set. */
-  private static final Setting<Optional<ClusterSpec>> AS_WRITTEN =
-      Setting.of("cluster file without servers", Optional.empty());
-
   /** The cluster as its file specifies it. */
   public ClusterSpec file() {
-    return cluster
-        .spec()
-        .get(AS_WRITTEN)
-        .map(written ->
-            NodeGroups.withoutServers(cluster.spec())
-                .with(NodeGroups.KEY, written.get(NodeGroups.KEY))
-                .with(ServersFeature.FINDINGS, ServersFeature.FINDINGS.absent())
-                .with(AS_WRITTEN, Optional.empty()))
-        .orElse(cluster.spec());
+    return cluster.spec();
   }
 
   /** See {@link TakeInventory#take}. */

@@ -2,9 +2,9 @@ package dev.mainstay.operations.servers;
 
 import static dev.mainstay.model.yaml.YamlEdits.quoted;
 
-import dev.mainstay.cluster.providers.Offer;
-import dev.mainstay.cluster.providers.ProviderFailures;
-import dev.mainstay.cluster.servers.ProviderTypes;
+import dev.mainstay.features.servers.ProviderTypes;
+import dev.mainstay.features.servers.providers.Offer;
+import dev.mainstay.features.servers.providers.ProviderFailures;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;

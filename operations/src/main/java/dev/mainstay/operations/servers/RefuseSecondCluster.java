@@ -2,11 +2,11 @@ package dev.mainstay.operations.servers;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.providers.Provider;
-import dev.mainstay.cluster.providers.Server;
-import dev.mainstay.cluster.servers.Inventory;
-import dev.mainstay.cluster.servers.Inventory.State;
-import dev.mainstay.cluster.servers.ServerError;
+import dev.mainstay.features.servers.Inventory;
+import dev.mainstay.features.servers.Inventory.State;
+import dev.mainstay.features.servers.ServerError;
+import dev.mainstay.features.servers.providers.Provider;
+import dev.mainstay.features.servers.providers.Server;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.provider.NodeGroups;
@@ -14,8 +14,9 @@ import java.util.List;
 
 /** Keeps an apply from starting a new cluster in the place of one that exists, or has existed. */
 record RefuseSecondCluster(ProvidedCluster provided, Inventory inventory) {
-  void check(ServerRequest request) throws InterruptedException {
-    if (inventory.state() == State.LOST && !request.onlyCreates() && request.replaced().isEmpty()) {
+  /** {@code wantsNewServers} is true if the command only creates servers, or replaces some. */
+  void check(boolean wantsNewServers) throws InterruptedException {
+    if (inventory.state() == State.LOST && !wantsNewServers) {
       throw mastersLost();
     }
     boolean isEmpty = inventory.state() == State.NEW && inventory.servers().isEmpty();

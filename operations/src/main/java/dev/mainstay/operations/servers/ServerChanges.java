@@ -2,36 +2,36 @@ package dev.mainstay.operations.servers;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.changes.ApplyChanges.Request;
+import dev.mainstay.cluster.changes.ApplyContext;
 import dev.mainstay.cluster.changes.ChangeError;
-import dev.mainstay.cluster.changes.PlanChanges;
-import dev.mainstay.cluster.ingress.PublicAddresses;
-import dev.mainstay.cluster.nodes.gate.Consent;
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.nodes.gate.RemovalGate;
+import dev.mainstay.cluster.changes.RunOptions;
+import dev.mainstay.cluster.gate.Consent;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.cluster.gate.RemovalGate;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.servers.Departure;
-import dev.mainstay.cluster.servers.Inventory;
-import dev.mainstay.cluster.servers.Inventory.State;
-import dev.mainstay.cluster.servers.Member;
-import dev.mainstay.cluster.servers.PlannedZones;
-import dev.mainstay.cluster.servers.ServerError;
-import dev.mainstay.cluster.servers.ServerHealth;
-import dev.mainstay.cluster.servers.ServerPlan;
-import dev.mainstay.cluster.servers.ServerSteps;
-import dev.mainstay.cluster.servers.ServersFeature;
-import dev.mainstay.cluster.servers.ServersFeature.Findings;
-import dev.mainstay.cluster.servers.removal.ServerRemovalFeature;
-import dev.mainstay.cluster.servers.removal.ServerRemovalFeature.Permit;
-import dev.mainstay.cluster.volumes.Sizes;
-import dev.mainstay.cluster.volumes.VolumeError;
 import dev.mainstay.engine.Plan;
+import dev.mainstay.features.ingress.PublicAddresses;
+import dev.mainstay.features.servers.Departure;
+import dev.mainstay.features.servers.Inventory;
+import dev.mainstay.features.servers.Inventory.State;
+import dev.mainstay.features.servers.Member;
+import dev.mainstay.features.servers.PlannedZones;
+import dev.mainstay.features.servers.ServerError;
+import dev.mainstay.features.servers.ServerFindings;
+import dev.mainstay.features.servers.ServerHealth;
+import dev.mainstay.features.servers.ServerPlan;
+import dev.mainstay.features.servers.ServerSteps;
+import dev.mainstay.features.servers.removal.ServerRemovalFeature;
+import dev.mainstay.features.servers.removal.ServerRemovalFeature.Permit;
+import dev.mainstay.features.volumes.Sizes;
+import dev.mainstay.features.volumes.VolumeError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.provider.NodeGroups;
+import dev.mainstay.operations.apply.NodeRound;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Proposal;
 import java.util.ArrayList;
@@ -57,12 +57,12 @@ record ServerChanges(
     RemovalGate gate,
     List<String> shared,
     List<Problem> lockouts) {
-  private ServerRequest request() {
+  RunOptions request() {
     return finder.request();
   }
 
   private ClusterSpec file() {
-    return request().file();
+    return finder.file();
   }
 
   /** What the whole apply does. */
@@ -85,10 +85,10 @@ record ServerChanges(
             .removals()
             .filter(one ->
                 inventory.state() == State.RUNNING
-                    && (isMember(one) || request().named().contains(one.node())))
+                    && (isMember(one) || gate.consent().named().contains(one.node())))
             .toList(),
         steps,
-        request().whole().arguments());
+        request().arguments());
   }
 
   private boolean isMember(Departure departure) {
@@ -110,7 +110,7 @@ record ServerChanges(
     }
     List<NodeName> members = inventory.members().stream().map(Member::name).toList();
     boolean differs =
-        !request().options().replaced().isEmpty()
+        !request().replaced().isEmpty()
             || !wanted.departures().isEmpty()
             || file().get(NodeGroups.KEY).groups().stream()
                 .anyMatch(group -> members.stream().filter(group::has).count() != group.count());
@@ -118,7 +118,7 @@ record ServerChanges(
   }
 
   boolean createsServers() {
-    return request().onlyCreates()
+    return finder.onlyCreates()
         || (request().selects(ServerSteps.CREATE)
             && (!plan().creations().isEmpty() || !shared.isEmpty()));
   }
@@ -158,9 +158,9 @@ record ServerChanges(
       return false;
     }
     try {
-      return ReplaceServers.otherWork(preview(List.of(), false).proposal()).isEmpty();
+      return ReplaceServer.otherWork(pendingWork()).isEmpty();
     } catch (Failure.Failed | Failure.Refused unhealthy) {
-      if (request().replaced().isEmpty()) {
+      if (finder.replaced().isEmpty()) {
         throw unhealthy;
       }
       throw new Failure.Refused(
@@ -251,8 +251,8 @@ record ServerChanges(
         : Optional.empty();
   }
 
-  private Findings findings(ServerPlan shown) {
-    return new Findings(
+  private ServerFindings findings(ServerPlan shown) {
+    return new ServerFindings(
         warnings(),
         Optional.of(shown.summary(inventory, steps.prices()))
             .filter(_ -> !shown.isEmpty() || steps.prices().newBalancer().isPresent()),
@@ -260,7 +260,7 @@ record ServerChanges(
   }
 
   /** The cluster after the ordinary plan. */
-  ManagedCluster target() {
+  private ManagedCluster target() {
     if (inventory.state() == State.LOST) {
       throw new RefuseSecondCluster(finder.provided(), inventory).mastersLost();
     }
@@ -268,21 +268,44 @@ record ServerChanges(
         inventory.state() == State.UNKNOWN || (inventory.state() == State.NEW && gate.isInDoubt())
             ? inventory.current(file())
             : inventory.owning(steps.servers().clusterId()).keeping(file(), plan().members());
-    return finder
-        .provided()
-        .cluster()
-        .with(
-            spec.with(ServersFeature.FINDINGS, findings(confirmed()))
-                .with(
-                    ServerRemovalFeature.PERMIT,
-                    Optional.of(
-                        new Permit(
-                            steps,
-                            plan().departures(),
-                            request().named(),
-                            this::refusal,
-                            creationObstacle().filter(_ -> gate.isInDoubt() || plan().isShort()),
-                            request().whole().arguments()))));
+    return finder.provided().cluster().with(spec).with(findings(confirmed()));
+  }
+
+  /** The ordinary plan, which ends by deleting the servers that are no longer needed. */
+  NodeRound nodes(RunOptions options, NodeRound.Next next) {
+    ManagedCluster target = target();
+    Permit permit =
+        new Permit(
+            steps,
+            plan().departures(),
+            gate.consent().named(),
+            this::refusal,
+            creationObstacle().filter(_ -> gate.isInDoubt() || plan().isShort()));
+    RunOptions share = ordinary().onlyPhases(options.only());
+    return new NodeRound(
+        target,
+        options,
+        (_, level) -> context(share, level, request(), permit, !target.servers().isPending()),
+        next);
+  }
+
+  /** The context of a plan that fulfils a {@code share} of the {@code request}. */
+  static ApplyContext context(
+      RunOptions share, Consent.Level level, RunOptions request, Permit permit, boolean isLast) {
+    return new ApplyContext(
+        share,
+        level,
+        request.arguments(),
+        permit.departures().stream().map(Departure::allowed).toList(),
+        List.of(new ServerRemovalFeature(permit)),
+        isLast);
+  }
+
+  /** The ordinary plan in all of its phases, without a lock. */
+  Proposal pendingWork() throws InterruptedException {
+    return nodes(request().onlyPhases(List.of()), NodeRound::sequel)
+        .preview(gate.consent().level(), false)
+        .proposal();
   }
 
   /** Why a running node that is missing from the {@link #target} cannot be removed. */
@@ -294,13 +317,13 @@ record ServerChanges(
             gate,
             wanted.departures().stream().filter(one -> one.node().equals(node)).toList(),
             steps,
-            request().whole().arguments())
+            request().arguments())
         .last()
-        .orElseGet(() -> ReplaceServers.changed(node + " has joined"));
+        .orElseGet(() -> ReplaceServer.changed(node + " has joined"));
   }
 
   /** The request for the ordinary plan, in which only listed nodes are replaced. */
-  Request ordinary(List<String> only) {
+  private RunOptions ordinary() {
     List<NodeName> staying = plan().members().stream().map(Member::name).toList();
     for (NodeName name : request().removable()) {
       if (inventory.doubt().isEmpty()
@@ -313,21 +336,23 @@ record ServerChanges(
                 mainstay("apply --replace " + name)));
       }
     }
-    PlanChanges.Wishes options = request().options();
-    Set<NodeName> listed = new HashSet<>(options.replaced());
-    listed.removeAll(request().replaced());
-    return new Request(
-        options.remaining(listed, options.rebooted()),
-        request().named().stream()
-            .filter(name -> !staying.contains(name))
-            .filter(name -> request().removable().contains(name) || inventory.knows(name))
-            .collect(Collectors.toSet()),
-        gate.consent().level() == Consent.Level.REVIEWED,
-        only);
+    Set<NodeName> listed = new HashSet<>(request().replaced());
+    listed.removeAll(finder.replaced());
+    return request()
+        .replacing(listed)
+        .removing(
+            gate.consent().named().stream()
+                .filter(name -> !staying.contains(name))
+                .filter(name -> request().removable().contains(name) || inventory.knows(name))
+                .collect(Collectors.toSet()));
   }
 
-  NodeApply.Preview preview(List<String> only, boolean withDiff) throws InterruptedException {
-    return finder.nodes().plan(target(), ordinary(only), withDiff);
+  /** Those of the names in {@code --remove} whose servers the ordinary plan does not delete yet. */
+  Set<NodeName> removableLater() {
+    List<NodeName> leaving = plan().departures().stream().map(Departure::node).toList();
+    return request().removable().stream()
+        .filter(name -> inventory.knows(name) && !leaving.contains(name))
+        .collect(Collectors.toSet());
   }
 
   Proposal creation() {
@@ -360,7 +385,7 @@ record ServerChanges(
         replacements.stream().map(one -> one.node().value()).collect(Collectors.joining(", "));
     return proposal(
         plan().removingOnly(this::isMember, inventory),
-        new ReplaceServers(finder, steps).plan(replacements),
+        ReplaceServer.outline(finder, steps, replacements),
         Stream.of(),
         Optional.of(
             "This replaces %s. Each old server is deleted after its pods run on other nodes."
@@ -385,14 +410,15 @@ record ServerChanges(
       Stream<Message> notes,
       Optional<String> danger,
       String success) {
-    Findings findings = findings(shown);
+    ServerFindings findings = findings(shown);
     return new Proposal(
-        file().with(ServersFeature.FINDINGS, findings),
-        changes,
-        findings.warnings(),
-        List.of(),
-        Stream.concat(findings.summary().map(ServerPlan.Summary::text).stream(), notes).toList(),
-        danger,
-        new Proposal.Wording(Message.from(success), finder.nodes().command(request().whole())));
+            file(),
+            changes,
+            findings.warnings(),
+            List.of(),
+            notes.toList(),
+            danger,
+            new Proposal.Wording(Message.from(success), mainstay(request().arguments())))
+        .summarizing(findings.summary());
   }
 }

@@ -2,19 +2,19 @@ package dev.mainstay.operations.volumes;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.nodes.gate.Consent;
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.nodes.gate.LossGate;
+import dev.mainstay.cluster.gate.Consent;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.cluster.gate.LossGate;
+import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.volumes.ClaimName;
-import dev.mainstay.cluster.volumes.VolumeContext;
-import dev.mainstay.cluster.volumes.VolumePlan;
-import dev.mainstay.cluster.volumes.copies.Inventory;
-import dev.mainstay.cluster.volumes.move.PlanMoves;
-import dev.mainstay.cluster.volumes.repair.PlanRepairs;
-import dev.mainstay.cluster.volumes.restore.PlanRestores;
-import dev.mainstay.cluster.volumes.restore.RestoreRequest;
-import dev.mainstay.cluster.volumes.transfer.ChooseCopy;
+import dev.mainstay.features.volumes.VolumeContext;
+import dev.mainstay.features.volumes.VolumePlan;
+import dev.mainstay.features.volumes.copies.Inventory;
+import dev.mainstay.features.volumes.move.PlanMoves;
+import dev.mainstay.features.volumes.repair.PlanRepairs;
+import dev.mainstay.features.volumes.restore.PlanRestores;
+import dev.mainstay.features.volumes.restore.RestoreRequest;
+import dev.mainstay.features.volumes.transfer.ChooseCopy;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
@@ -154,12 +154,9 @@ public final class VolumeOperation extends SinglePlanOperation {
       throws InterruptedException {
     VolumePlan plan =
         planner.plan(VolumeContext.of(cluster.spec(), new RemoteScripts(hosts), cluster.clock()));
-    Optional<Failure> refusal =
+    Failure.throwIfPresent(
         new LossGate(new Consent(consent, Set.of(), accepted, false))
-            .refusal(plan.losses(), wording.resume().arguments());
-    if (refusal.isPresent()) {
-      throw refusal.get();
-    }
+            .refusal(plan.losses(), wording.resume().arguments()));
     return PreparedPlan.of(
         new Proposal(
             cluster.spec(),

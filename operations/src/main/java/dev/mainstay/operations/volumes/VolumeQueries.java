@@ -1,10 +1,10 @@
 package dev.mainstay.operations.volumes;
 
+import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.volumes.ClaimName;
-import dev.mainstay.cluster.volumes.VolumeContext;
-import dev.mainstay.cluster.volumes.backup.VolumeBackups;
-import dev.mainstay.cluster.volumes.status.VolumeList;
+import dev.mainstay.features.volumes.VolumeContext;
+import dev.mainstay.features.volumes.backup.VolumeBackups;
+import dev.mainstay.features.volumes.status.VolumeList;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.SharedHistory;
 import dev.mainstay.ssh.Hosts;

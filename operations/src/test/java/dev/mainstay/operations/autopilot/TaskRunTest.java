@@ -2,7 +2,7 @@ package dev.mainstay.operations.autopilot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.logbook.Logbook;
 import dev.mainstay.cluster.remote.ScriptError;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;

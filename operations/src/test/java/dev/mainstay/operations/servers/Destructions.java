@@ -1,6 +1,6 @@
 package dev.mainstay.operations.servers;
 
-import dev.mainstay.cluster.providers.Provider;
+import dev.mainstay.features.servers.providers.Provider;
 import dev.mainstay.operations.run.ManagedCluster;
 
 /** The real destruction, with a provider that no cluster file can name. */

@@ -4,13 +4,13 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.Failure;
+import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.WithProvider;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.ManagedCluster;
-import dev.mainstay.operations.run.PlanRunner;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunObserver;
-import dev.mainstay.operations.servers.ProvidedApply;
+import dev.mainstay.operations.run.RunResult;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
@@ -37,7 +37,7 @@ record Checkout(Path directory, World world, Bundle bundle) {
         Clock.systemUTC());
   }
 
-  ProvidedApply apply(Command command) {
+  ApplyOperation apply(Command command) {
     return WithProvider.apply(
         cluster(command.file()), new SimulatedProvider(world), command.request());
   }
@@ -58,12 +58,11 @@ record Checkout(Path directory, World world, Bundle bundle) {
             world.rules.show(text(proposal));
           }
         };
-    PlanRunner runner =
-        new PlanRunner(cluster(command.file()), approval, observer, new StopSignal());
+
     Ending ending;
     try {
-      apply(command).run(runner);
-      ending = ending(runner.result().exitCode(), runner.result().plans().getLast().firstFailure());
+      RunResult result = apply(command).run(approval, observer, new StopSignal());
+      ending = ending(result.exitCode(), result.plans().getLast().firstFailure());
     } catch (RuntimeException e) {
       if (!(e instanceof Failure) && !world.isKilled) {
         throw e;

@@ -1,11 +1,10 @@
 package dev.mainstay.operations.simulation;
 
-import dev.mainstay.cluster.changes.PlanChanges;
-import dev.mainstay.cluster.nodes.gate.Consent.Level;
+import dev.mainstay.cluster.changes.RunOptions;
+import dev.mainstay.cluster.gate.Consent.Level;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.ApplyRequest;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -46,9 +45,11 @@ record Command(
   ApplyRequest request() {
     // Simulated pods do not need time to start.
     return new ApplyRequest(
-        new PlanChanges.Wishes(names(replaced), Duration.ZERO, Set.of()).acceptingLosses(accepted),
-        names(removed),
-        List.of());
+        RunOptions.NONE
+            .replacing(names(replaced))
+            .removing(names(removed))
+            .drainingFor(Duration.ZERO)
+            .acceptingLosses(accepted));
   }
 
   private static Set<NodeName> names(Set<String> nodes) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.cluster.etcd.BackupRecord;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.nodes.gate.Consent.Level;
+import dev.mainstay.cluster.gate.Consent.Level;
 import dev.mainstay.cluster.remote.HostFile;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.mainstay.operations.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.servers.Inventory;
+import dev.mainstay.features.servers.Inventory;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.servers.ProvidedCluster;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.mainstay.operations.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.cluster.nodes.gate.Consent.Level;
+import dev.mainstay.cluster.gate.Consent.Level;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;

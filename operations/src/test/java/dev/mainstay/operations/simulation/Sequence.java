@@ -2,7 +2,7 @@ package dev.mainstay.operations.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.cluster.nodes.gate.Consent.Level;
+import dev.mainstay.cluster.gate.Consent.Level;
 import dev.mainstay.operations.simulation.Checkout.Ending;
 import dev.mainstay.operations.simulation.World.Fault;
 import dev.mainstay.operations.simulation.World.Machine;
@@ -284,7 +284,6 @@ final class Sequence {
     assertThat(ending.exit()).as("the file is not reached%n%s", ending.text()).isZero();
     assertThat(world.machines.keySet()).isEqualTo(world.nodes.keySet());
     assertThat(world.members.keySet()).containsExactlyElementsOf(world.readyNodes("m"));
-    assertThat(cluster.newCheckout().apply(command).plan(false).proposal().plan().steps())
-        .isEmpty();
+    assertThat(cluster.newCheckout().apply(command).plan().plan().steps()).isEmpty();
   }
 }

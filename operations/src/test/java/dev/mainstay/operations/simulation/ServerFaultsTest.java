@@ -1,20 +1,20 @@
 package dev.mainstay.operations.simulation;
 
-import static dev.mainstay.cluster.nodes.gate.Consent.Level.NONE;
-import static dev.mainstay.cluster.nodes.gate.Consent.Level.REVIEWED;
-import static dev.mainstay.cluster.nodes.gate.Consent.Level.YES;
+import static dev.mainstay.cluster.gate.Consent.Level.NONE;
+import static dev.mainstay.cluster.gate.Consent.Level.REVIEWED;
+import static dev.mainstay.cluster.gate.Consent.Level.YES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.cluster.servers.FirstBoot;
-import dev.mainstay.cluster.servers.Inventory;
-import dev.mainstay.cluster.servers.Member;
-import dev.mainstay.cluster.servers.PlanServers;
-import dev.mainstay.cluster.servers.Prices;
-import dev.mainstay.cluster.servers.ServerHealth;
-import dev.mainstay.cluster.servers.ServerPlan;
 import dev.mainstay.engine.Runs;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.features.servers.FirstBoot;
+import dev.mainstay.features.servers.Inventory;
+import dev.mainstay.features.servers.Member;
+import dev.mainstay.features.servers.PlanServers;
+import dev.mainstay.features.servers.Prices;
+import dev.mainstay.features.servers.ServerHealth;
+import dev.mainstay.features.servers.ServerPlan;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.RunHistory;
@@ -238,8 +238,7 @@ final class ServerFaultsTest {
   void aFileWithoutProofChangesNothing() throws Exception {
     Checkout other = cluster.newCheckout();
     Command takeover = Command.of(FILE.withWorkers("w", 3).with(""), REVIEWED);
-    assertThat(Checkout.text(other.apply(takeover).plan(false).proposal()))
-        .contains("servers-not-proven");
+    assertThat(Checkout.text(other.apply(takeover).plan())).contains("servers-not-proven");
     assertThat(ends(other, takeover, 6, "servers-not-proven")).contains("`provider.id` to ours");
     has("m1", "w1", "w2");
     ends(takeover, 0, "");
@@ -339,12 +338,7 @@ final class ServerFaultsTest {
     cluster
         .checkout()
         .apply(Command.of(listed, NONE))
-        .run(
-            new PlanRunner(
-                cluster.checkout().cluster(listed),
-                Approval.UNATTENDED,
-                RunObserver.NONE,
-                new StopSignal()));
+        .run(Approval.UNATTENDED, RunObserver.NONE, new StopSignal());
     world.fault = Fault.SOLD_OUT;
     ends(Command.of(FILE.withWorkers("w", 3), YES).removing("metal"), 1, "server-sold-out");
     assertThat(world.isReady("metal")).isTrue();

@@ -2,6 +2,7 @@ package dev.mainstay.operations.simulation;
 
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.fixture.FakeApi;
+import dev.mainstay.cluster.observe.ClusterAnswersTest;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.model.Failure;
 import dev.mainstay.operations.simulation.World.Workload;
@@ -249,7 +250,7 @@ record SimulatedApi(World world) {
                     .formatted(world.members.get(node)))
             .collect(Collectors.joining(",", "[", "]")));
     return parts.entrySet().stream()
-        .map(part -> SimulatedHosts.line(part.getKey(), part.getValue()))
+        .map(part -> ClusterAnswersTest.line(part.getKey(), part.getValue()))
         .collect(Collectors.joining());
   }
 

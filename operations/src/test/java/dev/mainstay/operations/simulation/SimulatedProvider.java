@@ -1,12 +1,12 @@
 package dev.mainstay.operations.simulation;
 
-import dev.mainstay.cluster.providers.Offer;
-import dev.mainstay.cluster.providers.Provider;
-import dev.mainstay.cluster.providers.ProviderFailures;
-import dev.mainstay.cluster.providers.Resource;
-import dev.mainstay.cluster.providers.Server;
-import dev.mainstay.cluster.providers.ServerOrder;
-import dev.mainstay.cluster.providers.SharedSettings;
+import dev.mainstay.features.servers.providers.Offer;
+import dev.mainstay.features.servers.providers.Provider;
+import dev.mainstay.features.servers.providers.ProviderFailures;
+import dev.mainstay.features.servers.providers.Resource;
+import dev.mainstay.features.servers.providers.Server;
+import dev.mainstay.features.servers.providers.ServerOrder;
+import dev.mainstay.features.servers.providers.SharedSettings;
 import dev.mainstay.model.MachineSpec;
 import dev.mainstay.operations.simulation.World.Fault;
 import dev.mainstay.operations.simulation.World.Machine;
@@ -86,7 +86,8 @@ record SimulatedProvider(World world) implements Provider {
         machine.location,
         machine.address,
         "",
-        machine.isRunning ? "running" : "off");
+        machine.isRunning ? "running" : "off",
+        "");
   }
 
   @Override

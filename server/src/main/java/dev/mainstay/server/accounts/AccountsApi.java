@@ -21,16 +21,19 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The operations on users, roles and tokens. */
-public final class AccountsApi {
+/**
+ * The operations on users, roles and tokens.
+ *
+ * @param onDeleted receives the name of a deleted user
+ */
+public record AccountsApi(
+    Accounts accounts,
+    AuditLog audit,
+    Predicate<String> clusterExists,
+    Consumer<String> onDeleted) {
   private static final String SUBJECT =
       "The name of a user, or group:NAME for a group from OpenID Connect.";
   private static final String ROLE = "viewer, planner, operator or admin.";
-
-  private final Accounts accounts;
-  private final AuditLog audit;
-  private final Predicate<String> clusterExists;
-  private final Consumer<String> onDeleted;
 
   /** All users, sorted by name. */
   public record UserList(List<Users.User> users) {}
@@ -43,18 +46,6 @@ public final class AccountsApi {
 
   /** The tokens of all users that have not expired. */
   public record UserTokenList(List<Credentials.UserToken> tokens) {}
-
-  /** {@code onDeleted} receives the name of a deleted user. */
-  public AccountsApi(
-      Accounts accounts,
-      AuditLog audit,
-      Predicate<String> clusterExists,
-      Consumer<String> onDeleted) {
-    this.onDeleted = onDeleted;
-    this.clusterExists = clusterExists;
-    this.accounts = accounts;
-    this.audit = audit;
-  }
 
   /** {@code showToken} renders a new token for the browser. */
   public void addTo(Routes routes, Function<Credentials.NewToken, Reply> showToken) {

@@ -66,10 +66,6 @@ public final class Oidc {
       Optional<String> clientSecret,
       Optional<String> nameClaim,
       String groupsClaim) {
-    /** With the default claims. */
-    public Settings(String issuer, String clientId, Optional<String> clientSecret) {
-      this(issuer, clientId, clientSecret, Optional.empty(), "groups");
-    }
 
     public Settings {
       if (!issuer.matches(

@@ -14,7 +14,6 @@ import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Field;
 import dev.mainstay.server.http.Rejected;
-import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.Routes;
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,20 +39,14 @@ public record AutopilotApi(AutopilotStore store, Workspaces workspaces, AuditLog
             PATH + "/pause",
             Access.OPERATOR,
             "Pause all instances of autopilot for this cluster.")
-        .returns(
-            PauseState.class,
-            call -> setPaused(call, true),
-            (call, _) -> Reply.redirect("/clusters/" + call.cluster()));
+        .returns(PauseState.class, call -> setPaused(call, true), PAGE);
     routes
         .api(
             "POST",
             PATH + "/resume",
             Access.OPERATOR,
             "Resume autopilot after a pause or a failure.")
-        .returns(
-            PauseState.class,
-            call -> setPaused(call, false),
-            (call, _) -> Reply.redirect("/clusters/" + call.cluster()));
+        .returns(PauseState.class, call -> setPaused(call, false), PAGE);
     // A search uses the network of the server, which does not belong to one cluster.
     routes
         .api(
@@ -123,11 +116,6 @@ public record AutopilotApi(AutopilotStore store, Workspaces workspaces, AuditLog
             asked.addresses().map(_ -> new AutopilotSpec.Addresses(ranges)),
             asked.replace(),
             asked.maintenance());
-    return new ManagedCluster(
-        cluster.file(),
-        spec.with(AutopilotKeys.AUTOPILOT, allowed),
-        cluster.transport(),
-        cluster.bundles(),
-        cluster.clock());
+    return cluster.with(spec.with(AutopilotKeys.AUTOPILOT, allowed));
   }
 }

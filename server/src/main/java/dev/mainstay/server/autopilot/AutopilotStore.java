@@ -39,9 +39,7 @@ public record AutopilotStore(Database database) {
   }
 
   boolean isWatcher(String cluster, String id) {
-    return database.number(
-            "SELECT COUNT(*) AS n FROM autopilot WHERE cluster = ? AND watcher = ?", cluster, id)
-        > 0;
+    return database.exists("autopilot WHERE cluster = ? AND watcher = ?", cluster, id);
   }
 
   AutopilotReport report(String cluster) {

@@ -3,7 +3,7 @@ package dev.mainstay.server.autopilot;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Problem;
 import dev.mainstay.operations.autopilot.Autopilot;
-import dev.mainstay.operations.autopilot.Round;
+import dev.mainstay.operations.autopilot.Inspection;
 import dev.mainstay.operations.json.AutopilotJson;
 import dev.mainstay.operations.json.ProblemJson;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -90,25 +90,27 @@ final class Watcher {
   private boolean round(long revision, Workspace workspace, Hosts hosts)
       throws InterruptedException {
     // Reading the cluster file again resolves the names of its nodes again.
-    Round round = autopilot.inspect(workspace.cluster(), hosts);
+    Inspection inspection = autopilot.inspect(workspace.cluster(), hosts);
     if (!isInCharge()) {
       return false;
     }
     workspace.saveLogbook();
     AutopilotRuns runs = new AutopilotRuns(context);
-    List<Problem> alerts = new ArrayList<>(round.alerts());
-    alerts.addAll(runs.updateFile(name, revision, round.missingFromFile()));
+    List<Problem> alerts = new ArrayList<>(inspection.alerts());
+    alerts.addAll(runs.updateFile(name, revision, inspection.missingFromFile()));
     publish(
         workspace,
         new AutopilotReport(
-            round.state(), ProblemJson.of(alerts), AutopilotJson.of(round, List.of()).history()));
-    Optional<Run> queued = round.task().flatMap(task -> runs.submit(name, revision, task));
+            inspection.state(),
+            ProblemJson.of(alerts),
+            AutopilotJson.of(inspection, List.of()).history()));
+    Optional<Run> queued = inspection.task().flatMap(task -> runs.submit(name, revision, task));
     if (queued.isPresent()) {
       awaitRuns();
       Run run = context.runs().get(name, queued.get().number());
       if (run.state() == RunState.FAILED) {
         autopilot.refused(
-            round.task().orElseThrow(),
+            inspection.task().orElseThrow(),
             new Failure.Failed(
                 WatchError.AUTOPILOT_RUN_FAILED,
                 "run " + run.number() + " failed",

@@ -1,6 +1,6 @@
 package dev.mainstay.server.clusters;
 
-import dev.mainstay.cluster.servers.ProviderTypes;
+import dev.mainstay.features.servers.ProviderTypes;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;

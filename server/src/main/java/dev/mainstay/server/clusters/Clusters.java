@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Mutable: the clusters that the server knows, and the revisions of their files. A revision never
@@ -65,13 +64,10 @@ public final class Clusters {
 
   /** The digest of the current revision of each cluster, by the cluster's name. */
   public Map<String, String> currentDigests() {
-    return database
-        .list(
-            "SELECT name, digest FROM clusters JOIN revisions ON cluster = name AND number ="
-                + " revision",
-            row -> Map.entry(row.text("name"), row.text("digest")))
-        .stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    return database.map(
+        "SELECT name, digest FROM clusters JOIN revisions ON cluster = name AND number = revision",
+        "name",
+        row -> row.text("digest"));
   }
 
   public Optional<Cluster> find(String name) {
@@ -112,11 +108,7 @@ public final class Clusters {
     locked(
         name,
         _ -> {
-          if (database.number(
-                  "SELECT COUNT(*) AS n FROM runs WHERE cluster = ? AND state IN ('queued',"
-                      + " 'running')",
-                  name)
-              > 0) {
+          if (database.exists("runs WHERE cluster = ? AND state IN ('queued', 'running')", name)) {
             throw Rejected.conflict(
                 "cluster " + name + " has a run that is queued or running",
                 "Stop the run, or wait until it finishes.");
@@ -185,12 +177,8 @@ public final class Clusters {
         cluster -> {
           revision(name, number);
           if (cluster.revision() == number
-              || database.number(
-                      "SELECT COUNT(*) AS n FROM runs WHERE cluster = ? AND revision = ? AND"
-                          + " finished_at = 0",
-                      name,
-                      number)
-                  > 0) {
+              || database.exists(
+                  "runs WHERE cluster = ? AND revision = ? AND finished_at = 0", name, number)) {
             throw Rejected.conflict(
                 "revision " + number + " is the current one, or has a run that is not finished",
                 "Apply another revision or stop that run, then try again.");

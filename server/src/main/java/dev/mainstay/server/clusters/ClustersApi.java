@@ -11,7 +11,6 @@ import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.Routes;
-import dev.mainstay.server.work.Job;
 import dev.mainstay.server.work.Jobs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,16 +19,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The operations that add and remove clusters, and that change their settings and secrets. */
-public final class ClustersApi {
+/**
+ * The operations that add and remove clusters, and that change their settings and secrets.
+ *
+ * @param onRemoved receives the name of a cluster that was removed from the server
+ */
+public record ClustersApi(
+    Workspaces workspaces,
+    Revocations revocations,
+    Jobs jobs,
+    AuditLog audit,
+    Consumer<String> onRemoved) {
   private static final String SETTINGS = "/clusters/{cluster}/settings";
-
-  private final Workspaces workspaces;
-  private final Clusters clusters;
-  private final Revocations revocations;
-  private final Jobs jobs;
-  private final AuditLog audit;
-  private final Consumer<String> onRemoved;
 
   /**
    * {@code missing} names the secrets that the current revision needs and the server does not have.
@@ -38,21 +39,6 @@ public final class ClustersApi {
 
   /** The pinned SSH host keys. */
   public record HostKeyList(List<StateFiles.HostKey> hostKeys) {}
-
-  /** {@code onRemoved} receives the name of a cluster that was removed from the server. */
-  public ClustersApi(
-      Workspaces workspaces,
-      Revocations revocations,
-      Jobs jobs,
-      AuditLog audit,
-      Consumer<String> onRemoved) {
-    this.onRemoved = onRemoved;
-    this.workspaces = workspaces;
-    this.clusters = workspaces.clusters();
-    this.revocations = revocations;
-    this.jobs = jobs;
-    this.audit = audit;
-  }
 
   public void addTo(Routes routes) {
     routes
@@ -67,7 +53,7 @@ public final class ClustersApi {
             (_, cluster) -> Reply.redirect("/clusters/" + cluster.name()));
     routes
         .api("GET", "/clusters/{cluster}", Access.VIEWER, "Show the settings of a cluster.")
-        .returns(Clusters.Cluster.class, call -> clusters.get(call.cluster()));
+        .returns(Clusters.Cluster.class, call -> clusters().get(call.cluster()));
     routes
         .api("PUT", "/clusters/{cluster}", Access.ADMIN, "Change the settings of a cluster.")
         .required(
@@ -128,8 +114,8 @@ public final class ClustersApi {
             FileSet.EMPTY.edited(call.input()).withoutSensitiveOutputs(),
             key.isBlank() ? Map.of() : Map.of(Secrets.SSH_KEY, key),
             call.input().verbatim("knownHosts"));
-    recheck(name);
-    return clusters.get(name);
+    jobs.recheck(name);
+    return clusters().get(name);
   }
 
   /**
@@ -142,7 +128,7 @@ public final class ClustersApi {
         decoded.spec().orElseThrow(() -> Workspace.invalid(decoded.problems())).name().value();
     Optional.ofNullable(secrets.get(Secrets.SSH_KEY))
         .ifPresent(key -> Secrets.checkSshKey(Secrets.SSH_KEY, key));
-    if (!clusters.create(name, files, call.caller().name(), "Added to the console")) {
+    if (!clusters().create(name, files, call.caller().name(), "Added to the console")) {
       throw Rejected.conflict(
           "the console already has a cluster named " + name,
           "To change that cluster, create a revision.");
@@ -156,7 +142,7 @@ public final class ClustersApi {
 
   private void configure(Call call) {
     boolean isNeeded = Boolean.parseBoolean(call.input().text("needsSecondPerson"));
-    clusters.setNeedsSecondPerson(call.cluster(), isNeeded);
+    clusters().setNeedsSecondPerson(call.cluster(), isNeeded);
     audit.record(
         call,
         "cluster.configure",
@@ -170,7 +156,7 @@ public final class ClustersApi {
         call.cluster(),
         Revocations.Kind.CLUSTER,
         call.cluster(),
-        () -> clusters.delete(call.cluster()));
+        () -> clusters().delete(call.cluster()));
     audit.record(call, "cluster.remove", "");
     onRemoved.accept(call.cluster());
     try {
@@ -190,7 +176,7 @@ public final class ClustersApi {
                 call.input().verbatim("value"),
                 call.caller().name());
     audit.record(call, "secret.set", name);
-    recheck(call.cluster());
+    jobs.recheck(call.cluster());
   }
 
   private void deleteSecret(Call call) {
@@ -213,8 +199,7 @@ public final class ClustersApi {
     audit.record(call, "host-key.forget", node);
   }
 
-  private void recheck(String cluster) {
-    jobs.submit(Job.CHECK, cluster);
-    jobs.submit(Job.INSPECT, cluster);
+  private Clusters clusters() {
+    return workspaces.clusters();
   }
 }

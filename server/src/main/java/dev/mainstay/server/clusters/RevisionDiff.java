@@ -3,8 +3,8 @@ package dev.mainstay.server.clusters;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.mainstay.bundle.Digests;
 import dev.mainstay.cluster.diff.LineDiff;
-import dev.mainstay.server.storage.RandomText;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
@@ -54,7 +54,7 @@ public record RevisionDiff(long from, long to, List<ChangedFile> files) {
   private static String text(byte[] bytes) {
     if (GZIP.matcher(new String(bytes, 0, Math.min(bytes.length, 64), ISO_8859_1)).lookingAt()) {
       return "A compressed file of %s bytes with the SHA-256 digest %s\n"
-          .formatted(bytes.length, RandomText.digest(bytes));
+          .formatted(bytes.length, Digests.of(bytes));
     }
     CharsetDecoder decoder = UTF_8.newDecoder();
     ByteBuffer rest = ByteBuffer.wrap(bytes);

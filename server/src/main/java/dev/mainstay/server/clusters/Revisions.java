@@ -25,7 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Creates revisions from edited files and from shortcuts. A new revision changes no cluster. */
-public final class Revisions {
+public record Revisions(Workspaces workspaces, Authors authors, AuditLog audit) {
   /** The fields that carry files. */
   static final List<Field> FILES =
       List.of(
@@ -61,11 +61,6 @@ public final class Revisions {
   /** Form encoding triples the size of some characters. */
   public static final int MAX_REQUEST = 2 * FileSet.MAX_BYTES;
 
-  private final Workspaces workspaces;
-  private final Clusters clusters;
-  private final Authors authors;
-  private final AuditLog audit;
-
   /**
    * The problems of some files. They are valid if no problem is an error. {@code revisions} have
    * exactly these files.
@@ -74,13 +69,6 @@ public final class Revisions {
 
   /** Revisions, newest first. */
   public record RevisionList(List<Clusters.Revision> revisions) {}
-
-  public Revisions(Workspaces workspaces, Authors authors, AuditLog audit) {
-    this.authors = authors;
-    this.workspaces = workspaces;
-    this.clusters = workspaces.clusters();
-    this.audit = audit;
-  }
 
   /** {@code showProblems} renders a validation for the editor. */
   public void addTo(Routes routes, Function<Validation, Reply> showProblems) {
@@ -99,7 +87,7 @@ public final class Revisions {
             "/clusters/{cluster}/revisions/{number}",
             Access.PLANNER,
             "Show the files of a revision.")
-        .returns(FileSet.class, call -> clusters.files(call.cluster(), call.number("revision")));
+        .returns(FileSet.class, call -> clusters().files(call.cluster(), call.number("revision")));
     routes
         .api(
             "GET",
@@ -139,7 +127,7 @@ public final class Revisions {
   private Reply download(Call call) {
     long number = call.number("revision");
     Map<String, Reply.Streamed> entries = new TreeMap<>();
-    clusters
+    clusters()
         .files(call.cluster(), number)
         .contents()
         .forEach((name, bytes) ->
@@ -154,26 +142,28 @@ public final class Revisions {
     long number = call.number("revision");
     call.requireConfirmation(
         "This permanently deletes the files of the revision, and the plans and logs of its runs.");
-    clusters.purge(call.cluster(), number);
+    clusters().purge(call.cluster(), number);
     audit.record(call, "revision.purge", String.valueOf(number));
   }
 
   public List<Clusters.Revision> list(Call call) {
-    return clusters.revisions(call.cluster(), call.input().number("before").orElse(Long.MAX_VALUE));
+    return clusters()
+        .revisions(call.cluster(), call.input().number("before").orElse(Long.MAX_VALUE));
   }
 
   public RevisionDiff diff(Call call) {
     long number = call.number("revision");
-    return clusters.diff(
-        call.cluster(),
-        call.input()
-            .number("from")
-            .orElseGet(() ->
-                clusters.revisions(call.cluster(), number).stream()
-                    .findFirst()
-                    .map(Clusters.Revision::number)
-                    .orElse(0L)),
-        number);
+    return clusters()
+        .diff(
+            call.cluster(),
+            call.input()
+                .number("from")
+                .orElseGet(() ->
+                    clusters().revisions(call.cluster(), number).stream()
+                        .findFirst()
+                        .map(Clusters.Revision::number)
+                        .orElse(0L)),
+            number);
   }
 
   private Validation validate(Call call) {
@@ -182,13 +172,13 @@ public final class Revisions {
     return new Validation(
         problems.stream().noneMatch(Problem::isError),
         ProblemJson.of(problems),
-        clusters.revisionsWith(call.cluster(), files));
+        clusters().revisionsWith(call.cluster(), files));
   }
 
   private FileSet edited(Call call) {
     return call.input()
         .number("base")
-        .map(base -> clusters.files(call.cluster(), base))
+        .map(base -> clusters().files(call.cluster(), base))
         .orElse(FileSet.EMPTY)
         .edited(call.input())
         .withoutSensitiveOutputs();
@@ -211,7 +201,7 @@ public final class Revisions {
 
   /** Stores the {@link #EDIT} in the request, and returns the number of its revision. */
   public long fromEdit(Call call) {
-    long current = clusters.get(call.cluster()).revision();
+    long current = clusters().get(call.cluster()).revision();
     if (call.input().number("current").filter(expected -> expected != current).isPresent()) {
       throw Rejected.conflict(
           "revision " + current + " has become the current one since you began to edit",
@@ -249,7 +239,7 @@ public final class Revisions {
   }
 
   private long shortcut(Call call, String message, Function<String, Optional<String>> edit) {
-    FileSet files = clusters.currentFiles(call.cluster());
+    FileSet files = clusters().currentFiles(call.cluster());
     String text =
         edit.apply(files.clusterFile())
             .orElseThrow(() ->
@@ -269,16 +259,16 @@ public final class Revisions {
     if (problems.stream().anyMatch(Problem::isError)) {
       throw Workspace.invalid(problems);
     }
-    long current = clusters.get(call.cluster()).revision();
-    if (files.equals(clusters.files(call.cluster(), current))) {
+    long current = clusters().get(call.cluster()).revision();
+    if (files.equals(clusters().files(call.cluster(), current))) {
       return current;
     }
     // An edit of a proposal also contains the change of that proposal's authors.
     Stream<String> earlier =
         call.input().number("base").filter(base -> base != current).stream()
-            .flatMap(base -> clusters.revision(call.cluster(), base).authors().stream());
+            .flatMap(base -> clusters().revision(call.cluster(), base).authors().stream());
     long number =
-        clusters
+        clusters()
             .addRevision(
                 call.cluster(),
                 files,
@@ -287,5 +277,9 @@ public final class Revisions {
             .number();
     audit.record(call, "revision.create", number + ": " + message);
     return number;
+  }
+
+  private Clusters clusters() {
+    return workspaces.clusters();
   }
 }

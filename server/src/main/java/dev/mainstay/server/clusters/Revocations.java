@@ -22,11 +22,7 @@ public record Revocations(Database database) {
   }
 
   boolean has(String cluster, Kind kind, String name) {
-    return database.number(
-            "SELECT COUNT(*) AS n FROM revocations WHERE cluster = ? AND kind = ? AND name = ?",
-            cluster,
-            kind,
-            name)
-        > 0;
+    return database.exists(
+        "revocations WHERE cluster = ? AND kind = ? AND name = ?", cluster, kind, name);
   }
 }

@@ -9,7 +9,6 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * The SSH keys and other secrets of clusters. Their values leave this package only inside a
@@ -54,16 +53,11 @@ public record Secrets(Database database, Vault vault, Clock clock) {
   }
 
   Map<String, String> values(String cluster) {
-    return database
-        .list(
-            "SELECT * FROM secrets WHERE cluster = ?",
-            row -> Map.entry(row.text("name"), row.text("value")),
-            cluster)
-        .stream()
-        .collect(
-            Collectors.toMap(
-                Map.Entry::getKey,
-                entry -> vault.unseal(purpose(cluster, entry.getKey()), entry.getValue())));
+    return database.map(
+        "SELECT * FROM secrets WHERE cluster = ?",
+        "name",
+        row -> vault.unseal(purpose(cluster, row.text("name")), row.text("value")),
+        cluster);
   }
 
   /** Returns the normalized name. Throws {@link Rejected} if the name or the value is invalid. */

@@ -1,13 +1,12 @@
 package dev.mainstay.server.clusters;
 
+import dev.mainstay.bundle.Digests;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterName;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.storage.Database;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -128,10 +127,9 @@ public record StateFiles(Database database, Clusters clusters) {
 
   static String fingerprint(String base64) {
     try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(Base64.getDecoder().decode(base64));
+      byte[] digest = Digests.sha256().digest(Base64.getDecoder().decode(base64));
       return "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(digest);
-    } catch (IllegalArgumentException | NoSuchAlgorithmException invalid) {
+    } catch (IllegalArgumentException invalid) {
       return "(invalid key)";
     }
   }

@@ -136,12 +136,8 @@ public final class Workspace implements AutoCloseable {
         decoded
             .spec()
             .orElseThrow(() -> invalid(decoded.problems().stream().map(this::shown).toList()));
-    owner
-        .allowances()
-        .providerProblem(spec)
-        .ifPresent(problem -> {
-          throw invalid(List.of(problem));
-        });
+    Failure.throwIfPresent(
+        owner.allowances().providerProblem(spec).map(problem -> invalid(List.of(problem))));
     return LocateNodes.of(
         new ManagedCluster(file, spec, transport, bundles(spec, notes), owner.clock()),
         LocateNodes.WHILE_WATCHING);

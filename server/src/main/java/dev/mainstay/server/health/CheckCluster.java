@@ -2,7 +2,7 @@ package dev.mainstay.server.health;
 
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.status.ClusterStatus;
-import dev.mainstay.cluster.volumes.status.VolumeList;
+import dev.mainstay.features.volumes.status.VolumeList;
 import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.BuiltInAddon;

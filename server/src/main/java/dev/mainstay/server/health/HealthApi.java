@@ -5,7 +5,6 @@ import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Role;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.runs.Runs;
-import dev.mainstay.server.work.Job;
 import dev.mainstay.server.work.Jobs;
 import java.util.List;
 import java.util.Optional;
@@ -43,12 +42,7 @@ public record HealthApi(Observations observations, LiveMaps maps, Runs runs, Job
             "/clusters/{cluster}/check",
             Access.OPERATOR,
             "Start a status check and a drift check.")
-        .changes(
-            call -> {
-              jobs.submit(Job.CHECK, call.cluster());
-              jobs.submit(Job.INSPECT, call.cluster());
-            },
-            "/clusters/{cluster}");
+        .changes(call -> jobs.recheck(call.cluster()), "/clusters/{cluster}");
     routes.text(
         "/metrics",
         Access.SIGNED_IN,

@@ -20,7 +20,7 @@ import java.util.Optional;
 /**
  * The stored results of checks and inspections. Pages read only these, and never wait for a host.
  */
-public record Observations(Database database, Optional<LocalBackups> localBackups) {
+public record Observations(Database database, Optional<Backups> localBackups) {
   /** The subquery finds a backup that the last inspection cannot have listed. */
   private static final String SUMMARIES =
       """
@@ -32,10 +32,6 @@ public record Observations(Database database, Optional<LocalBackups> localBackup
       FROM clusters LEFT JOIN checks ON checks.cluster = name
       LEFT JOIN inspections ON inspections.cluster = name
       """;
-
-  public Observations(Database database) {
-    this(database, Optional.empty());
-  }
 
   /**
    * A cluster in the fleet. A value that a check could not read is that of an earlier check.
@@ -112,20 +108,15 @@ public record Observations(Database database, Optional<LocalBackups> localBackup
 
   /** Whether {@link #volumes} is present. Every page needs this, so it parses no document. */
   public boolean hasVolumes(String cluster) {
-    return database
-        .first(
-            "SELECT cluster FROM checks WHERE cluster = ? AND document LIKE ?",
-            row -> row.text("cluster"),
-            cluster,
-            "%\"volumes\":{\"hasBackups\":%")
-        .isPresent();
+    return database.exists(
+        "checks WHERE cluster = ? AND document LIKE ?", cluster, "%\"volumes\":{\"hasBackups\":%");
   }
 
   /** The last inspection, and the backups that the server has taken since. */
   public Optional<Inspection> inspection(String cluster) {
     Optional<Inspection> stored = storedInspection(cluster);
     List<Backups.StoredBackup> own =
-        localBackups.map(local -> local.list(cluster)).orElse(List.of());
+        localBackups.map(local -> local.listLocal(cluster)).orElse(List.of());
     return own.isEmpty()
         ? stored
         : Optional.of(

@@ -36,8 +36,7 @@ final class SharedLogins implements AutoCloseable {
           @Override
           public void close() {}
         };
-    return new ManagedCluster(
-        original.file(), original.spec(), _ -> borrowed, original.bundles(), original.clock());
+    return original.through(_ -> borrowed);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package dev.mainstay.server.health;
 
-import dev.mainstay.cluster.volumes.status.VolumeList;
+import dev.mainstay.features.volumes.status.VolumeList;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.operations.json.ProblemJson;

@@ -12,7 +12,6 @@ import java.util.Optional;
  * @param token empty for a session
  * @param address the IP address of the client
  * @param parameters the values in the path
- * @param isFromScript whether htmx sent the request, and so expects a part of a page
  */
 public record Call(
     Optional<Caller> user,
@@ -21,8 +20,7 @@ public record Call(
     String path,
     Map<String, String> parameters,
     Input input,
-    Map<String, String> cookies,
-    boolean isFromScript) {
+    Map<String, String> cookies) {
 
   /** The name of the cookie that holds the secret of a session. */
   public static final String SESSION = "mainstay_session";
@@ -40,10 +38,14 @@ public record Call(
     return parameter("cluster");
   }
 
+  /** The path of the cluster in the path, followed by {@code suffix}. */
+  public String inCluster(String suffix) {
+    return "/clusters/" + cluster() + suffix;
+  }
+
   /** This request, as if its path named only {@code cluster}. */
   public Call about(String cluster) {
-    return new Call(
-        user, token, address, path, Map.of("cluster", cluster), input, cookies, isFromScript);
+    return new Call(user, token, address, path, Map.of("cluster", cluster), input, cookies);
   }
 
   /** The number in the path. {@code thing} names what it counts, for the error. */

@@ -27,11 +27,8 @@ import java.util.function.Predicate;
  * 4. A form must come from this site, and carry the token of its session.
  * </pre>
  */
-public final class Gate {
-  private final Exposure exposure;
-  private final Identities identities;
-  private final Predicate<String> clusterExists;
-  private final Refusals refusals;
+public record Gate(
+    Exposure exposure, Identities identities, Predicate<String> clusterExists, Refusals refusals) {
 
   /** {@code token} is empty for a session. */
   public record Identity(Caller caller, Optional<Token> token) {}
@@ -48,17 +45,6 @@ public final class Gate {
     Optional<Identity> ofSession(String secret);
 
     Optional<Identity> ofToken(String secret);
-  }
-
-  public Gate(
-      Exposure exposure,
-      Identities identities,
-      Predicate<String> clusterExists,
-      Refusals refusals) {
-    this.refusals = refusals;
-    this.exposure = exposure;
-    this.identities = identities;
-    this.clusterExists = clusterExists;
   }
 
   Reply handle(Route route, ServerRequest request) throws InterruptedException {
@@ -87,8 +73,7 @@ public final class Gate {
               request.path().path(),
               parameters,
               input(route, request),
-              cookies,
-              isFromScript(request));
+              cookies);
       if (route.contract().isEmpty() && !route.method().equals("GET")) {
         refuseOtherSites(request, call);
       }

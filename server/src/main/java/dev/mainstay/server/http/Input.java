@@ -136,6 +136,16 @@ public final class Input {
         });
   }
 
+  /** A number from 1 to {@code largest}, or {@code standard} if the field is missing. */
+  public long number(String name, long standard, long largest) {
+    long number = number(name).orElse(standard);
+    if (number < 1 || number > largest) {
+      throw Rejected.invalid(
+          name + " must be from 1 to " + largest, "Choose a number in that range.");
+    }
+    return number;
+  }
+
   public boolean flag(String name) {
     return verbatim(name).equals("true");
   }

@@ -131,10 +131,20 @@ public final class Routes {
     }
 
     /**
-     * The same for a change without a result.
+     * The same for a browser that goes to a page afterwards.
      *
-     * @param page where the browser goes afterwards; it may contain {@code {cluster}}
+     * @param page may contain {@code {cluster}}
      */
+    public <T> void returns(Class<T> type, Route.Handler<T> handler, String page) {
+      returns(
+          type,
+          handler,
+          (call, _) ->
+              Reply.redirect(
+                  page.replace("{cluster}", call.parameters().getOrDefault("cluster", ""))));
+    }
+
+    /** The same for a change without a result. */
     public void changes(Consumer<Call> change, String page) {
       returns(
           Done.class,
@@ -142,9 +152,7 @@ public final class Routes {
             change.accept(call);
             return new Done();
           },
-          (call, _) ->
-              Reply.redirect(
-                  page.replace("{cluster}", call.parameters().getOrDefault("cluster", ""))));
+          page);
     }
   }
 }

@@ -100,8 +100,8 @@ public final class NodeQueries {
   /** The route must require the operator role. */
   public LogsJson logs(Call call) throws InterruptedException {
     String component = call.input().optional("component").orElse(ALL);
-    long minutes = number(call, "minutes", DEFAULT_MINUTES, MAX_MINUTES);
-    int lines = (int) number(call, "lines", DEFAULT_LINES, LogQuery.MAX_LINES);
+    long minutes = call.input().number("minutes", DEFAULT_MINUTES, MAX_MINUTES);
+    int lines = (int) call.input().number("lines", DEFAULT_LINES, LogQuery.MAX_LINES);
     return query(
         call,
         LogsJson.class,
@@ -128,15 +128,6 @@ public final class NodeQueries {
             .toList(),
         logs.truncated(),
         logs.problems());
-  }
-
-  private static long number(Call call, String field, long standard, long largest) {
-    long number = call.input().number(field).orElse(standard);
-    if (number < 1 || number > largest) {
-      throw Rejected.invalid(
-          field + " must be from 1 to " + largest, "Choose a number in that range.");
-    }
-    return number;
   }
 
   private <T> T query(Call call, Class<T> type, Query<T> query) throws InterruptedException {

@@ -3,7 +3,6 @@ package dev.mainstay.server.nodes;
 import dev.mainstay.operations.json.CertificatesJson;
 import dev.mainstay.operations.json.ProblemJson;
 import dev.mainstay.operations.json.StatusJson;
-import dev.mainstay.server.clusters.Clusters;
 import dev.mainstay.server.clusters.Workspaces;
 import dev.mainstay.server.health.Check;
 import dev.mainstay.server.health.HealthApi;
@@ -122,11 +121,8 @@ public record NodesApi(HealthApi health, Workspaces workspaces) {
   }
 
   private List<NodeRow> inClusterFile(Call call) {
-    Clusters clusters = workspaces.clusters();
-    return workspaces
-        .validate(clusters.files(call.cluster(), clusters.get(call.cluster()).revision()))
-        .spec()
-        .stream()
+
+    return workspaces.validate(workspaces.clusters().currentFiles(call.cluster())).spec().stream()
         .flatMap(spec -> spec.nodes().stream())
         .map(NodeRow::unchecked)
         .toList();

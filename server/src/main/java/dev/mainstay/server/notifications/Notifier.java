@@ -22,38 +22,22 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Delivers messages to webhooks, at least once. A delivery is retried for about 40 minutes. */
-public final class Notifier {
+public record Notifier(
+    Database database,
+    Webhooks webhooks,
+    Jobs jobs,
+    Supplier<Network> network,
+    Supplier<String> serverUrl,
+    Clock clock) {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
   private static final int MAX_ATTEMPTS = 10;
   private static final int LONGEST_TEXT = 1500;
 
-  private final Database database;
-  private final Webhooks webhooks;
-  private final Jobs jobs;
-  private final Supplier<Network> network;
-  private final Supplier<String> serverUrl;
-  private final Clock clock;
-
   /** The body of a request. Slack shows {@code text}, and ignores the other members. */
   record Payload(String text, String event, String cluster, String url) {}
 
   private record Delivery(String webhook, String payload, long attempts) {}
-
-  public Notifier(
-      Database database,
-      Webhooks webhooks,
-      Jobs jobs,
-      Supplier<Network> network,
-      Supplier<String> serverUrl,
-      Clock clock) {
-    this.database = database;
-    this.webhooks = webhooks;
-    this.jobs = jobs;
-    this.network = network;
-    this.serverUrl = serverUrl;
-    this.clock = clock;
-  }
 
   /** Queues a message for each webhook that wants it. {@code path} is the page to link to. */
   public void send(Event event, String cluster, String text, String path) {

@@ -8,7 +8,6 @@ import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Caller;
 import dev.mainstay.server.http.Rejected;
-import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.storage.Database;
 import dev.mainstay.server.storage.Documents;
@@ -43,8 +42,7 @@ public record Webhooks(Database database, Vault vault, AuditLog audit) {
         .required("url", TEXT, "Its URL, which cannot be read again.")
         .required("events", LIST, "Any of: " + String.join(", ", Words.all(Event.class)) + ".")
         .optional("cluster", TEXT, "The only cluster to report on.")
-        .returns(
-            Webhook.class, call -> add(call, clusterExists), (_, _) -> Reply.redirect("/admin"));
+        .returns(Webhook.class, call -> add(call, clusterExists), "/admin");
     routes
         .api(
             "POST",
@@ -57,7 +55,7 @@ public record Webhooks(Database database, Vault vault, AuditLog audit) {
               notifier.test(get(call.parameter("id")));
               return get(call.parameter("id"));
             },
-            (_, _) -> Reply.redirect("/admin"));
+            "/admin");
     routes
         .api("DELETE", "/webhooks/{id}", Access.SERVER_ADMIN, "Delete a webhook.")
         .changes(this::delete, "/admin");

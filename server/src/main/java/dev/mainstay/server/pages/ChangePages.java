@@ -43,10 +43,9 @@ public record ChangePages(
     routes.page(
         "/clusters/{cluster}/change/{number}",
         Access.PLANNER,
-        call ->
-            templates.page(
-                "revision",
-                call,
+        templates.showing(
+            "revision",
+            call ->
                 new RevisionView(
                     clusters.get(call.cluster()).revision(),
                     clusters.revision(call.cluster(), call.number("revision")),

@@ -1,6 +1,6 @@
 package dev.mainstay.server.pages;
 
-import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.SuggestedCommand;
 import dev.mainstay.server.http.Role;

@@ -73,16 +73,14 @@ public record FleetPages(
     routes.page(
         "/",
         Access.SIGNED_IN,
-        call ->
-            templates.page(
-                "fleet",
-                call,
-                new FleetPage(call.input().optional("filter").orElse(""), fleet(call))));
-    routes.page("/fleet/live", Access.SIGNED_IN, call -> templates.refreshed(call, fleet(call)));
+        templates.showing(
+            "fleet",
+            call -> new FleetPage(call.input().optional("filter").orElse(""), fleet(call))));
+    routes.page("/fleet/live", Access.SIGNED_IN, templates.refreshing(this::fleet));
     routes.page(
         "/add-cluster",
         Access.SERVER_ADMIN,
-        call -> templates.page("addCluster", call, KubernetesVersion.DEFAULT.toString()));
+        templates.showing("addCluster", _ -> KubernetesVersion.DEFAULT.toString()));
     routes.page(
         "/clusters/{cluster}",
         Access.VIEWER,
@@ -103,16 +101,14 @@ public record FleetPages(
     routes.page(
         "/clusters/{cluster}/live/map",
         Access.VIEWER,
-        call -> templates.refreshed(call, map(call, health.maps().of(call.cluster()))));
+        templates.refreshing(call -> map(call, health.maps().of(call.cluster()))));
     routes.page(
-        "/clusters/{cluster}/live/autopilot",
-        Access.VIEWER,
-        call -> templates.refreshed(call, autopilot(call)));
+        "/clusters/{cluster}/live/autopilot", Access.VIEWER, templates.refreshing(this::autopilot));
     for (String part : List.of("banner", "details")) {
       routes.page(
           "/clusters/{cluster}/live/" + part,
           Access.VIEWER,
-          call -> templates.refreshed(call, state(call, part, state(call))));
+          templates.refreshing(call -> state(call, part, state(call))));
     }
   }
 
@@ -156,28 +152,17 @@ public record FleetPages(
 
   private Live state(Call call, String part, StateView view) {
     return templates.live(
-        "parts/" + part,
-        call,
-        view,
-        "/clusters/" + call.cluster() + "/live/" + part,
-        Duration.ofSeconds(3));
+        "parts/" + part, call, view, call.inCluster("/live/" + part), Duration.ofSeconds(3));
   }
 
   private Live map(Call call, LiveMaps.LiveMap map) {
     return templates.live(
-        "parts/map",
-        call,
-        map,
-        "/clusters/" + call.cluster() + "/live/map",
-        Duration.ofMillis(400));
+        "parts/map", call, map, call.inCluster("/live/map"), Duration.ofMillis(400));
   }
 
   private Live autopilot(Call call) {
+    AutopilotApi.AutopilotState state = autopilot.state(call.cluster());
     return templates.live(
-        "parts/autopilot",
-        call,
-        autopilot.state(call.cluster()),
-        "/clusters/" + call.cluster() + "/live/autopilot",
-        Duration.ofSeconds(3));
+        "parts/autopilot", call, state, call.inCluster("/live/autopilot"), Duration.ofSeconds(3));
   }
 }

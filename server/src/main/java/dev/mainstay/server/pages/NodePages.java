@@ -66,20 +66,17 @@ public record NodePages(Templates templates, NodesApi nodes, NodeQueries queries
     routes.page(
         NODES,
         Access.VIEWER,
-        call -> templates.page("nodes", call, new TablePage(filter(call), table(call))));
-    routes.page(
-        "/clusters/{cluster}/live/nodes",
-        Access.VIEWER,
-        call -> templates.refreshed(call, table(call)));
+        templates.showing("nodes", call -> new TablePage(filter(call), table(call))));
+    routes.page("/clusters/{cluster}/live/nodes", Access.VIEWER, templates.refreshing(this::table));
     routes.page(NODES + "/{node}", Access.VIEWER, this::node);
     routes.page(
         NODES + "/{node}/live",
         Access.VIEWER,
-        call -> templates.refreshed(call, state(call, nodes.report(call))));
+        templates.refreshing(call -> state(call, nodes.report(call))));
     routes.page(
         NODES + "/{node}/details",
         Access.VIEWER,
-        call -> templates.page("parts/nodeDetails", call, queries.details(call)));
+        templates.showing("parts/nodeDetails", queries::details));
     routes.page(NODES + "/{node}/logs", Access.OPERATOR, this::logs);
   }
 
@@ -91,11 +88,7 @@ public record NodePages(Templates templates, NodesApi nodes, NodeQueries queries
     TableView view =
         new TableView(nodes.list(call), filter(call), call.input().number("skip").orElse(0L));
     return templates.live(
-        "parts/nodeTable",
-        call,
-        view,
-        "/clusters/" + call.cluster() + "/live/nodes" + view.query(0),
-        REFRESH);
+        "parts/nodeTable", call, view, call.inCluster("/live/nodes" + view.query(0)), REFRESH);
   }
 
   private Reply node(Call call) {
@@ -118,12 +111,8 @@ public record NodePages(Templates templates, NodesApi nodes, NodeQueries queries
   }
 
   private Live state(Call call, NodesApi.NodeReport report) {
-    return templates.live(
-        "parts/nodeState",
-        call,
-        report,
-        "/clusters/" + call.cluster() + "/nodes/" + report.node().name() + "/live",
-        REFRESH);
+    String path = call.inCluster("/nodes/" + report.node().name() + "/live");
+    return templates.live("parts/nodeState", call, report, path, REFRESH);
   }
 
   private Reply logs(Call call) throws InterruptedException {

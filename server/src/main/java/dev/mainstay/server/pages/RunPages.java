@@ -39,23 +39,19 @@ public record RunPages(
     routes.page(
         "/clusters/{cluster}/runs",
         Access.VIEWER,
-        call -> templates.page("runs", call, new History(runs.history(call), choices(call))));
+        templates.showing("runs", call -> new History(runs.history(call), choices(call))));
     routes.page(
         "/clusters/{cluster}/drills",
         Access.VIEWER,
-        call ->
-            templates.page(
-                "drills",
-                call,
-                new History(runs.list(call, Optional.of(RunKind.DRILL)), choices(call))));
+        templates.showing(
+            "drills",
+            call -> new History(runs.list(call, Optional.of(RunKind.DRILL)), choices(call))));
     routes.page(
         "/clusters/{cluster}/backups",
         Access.VIEWER,
-        call ->
-            templates.page(
-                "backups",
-                call,
-                new BackupsView(observations.inspection(call.cluster()), choices(call))));
+        templates.showing(
+            "backups",
+            call -> new BackupsView(observations.inspection(call.cluster()), choices(call))));
     routes.page("/clusters/{cluster}/runs/{number}", Access.VIEWER, this::run);
     routes.page(
         "/clusters/{cluster}/runs/{number}/live",

@@ -1,5 +1,6 @@
 package dev.mainstay.server.pages;
 
+import dev.mainstay.server.access.KubernetesRoles;
 import dev.mainstay.server.accounts.Accounts;
 import dev.mainstay.server.accounts.Credentials;
 import dev.mainstay.server.accounts.Grants;
@@ -61,27 +62,23 @@ public record SettingsPages(
     routes.page(
         "/login",
         Access.PUBLIC,
-        call -> templates.page("login", call, new SignInView(SignIn.next(call), hasOidc)));
+        templates.showing("login", call -> new SignInView(SignIn.next(call), hasOidc)));
     routes.page(
         "/account",
         Access.SIGNED_IN,
-        call -> {
-          String name = call.caller().name();
-          return templates.page(
-              "account",
-              call,
-              new AccountView(
-                  accounts.users().find(name).orElseThrow(),
-                  accounts.credentials().tokens(name),
-                  call.input().flag("saved")));
-        });
+        templates.showing(
+            "account",
+            call ->
+                new AccountView(
+                    accounts.users().find(call.caller().name()).orElseThrow(),
+                    accounts.credentials().tokens(call.caller().name()),
+                    call.input().flag("saved"))));
     routes.page(
         "/admin",
         Access.SERVER_ADMIN,
-        call ->
-            templates.page(
-                "admin",
-                call,
+        templates.showing(
+            "admin",
+            call ->
                 new AdminView(
                     accounts.users().list(),
                     accounts.grants().in(Caller.ALL),
@@ -90,33 +87,31 @@ public record SettingsPages(
                     retention.periods(),
                     call.input().flag("saved"))));
     routes.page(
-        "/audit", Access.SERVER_ADMIN, call -> templates.page("audit", call, audit.list(call)));
-    routes.page(
-        "/clusters/{cluster}/audit",
-        Access.ADMIN,
-        call -> templates.page("audit", call, audit.list(call)));
+        "/clusters/{cluster}/access",
+        Access.VIEWER,
+        templates.showing(
+            "access",
+            call -> KubernetesRoles.in(workspaces.clusters().currentFiles(call.cluster()))));
+    routes.page("/audit", Access.SERVER_ADMIN, templates.showing("audit", audit::list));
+    routes.page("/clusters/{cluster}/audit", Access.ADMIN, templates.showing("audit", audit::list));
     routes.page(
         "/clusters/{cluster}/schedules",
         Access.VIEWER,
-        call ->
-            templates.page(
-                "schedules",
-                call,
+        templates.showing(
+            "schedules",
+            call ->
                 new SchedulesView(
                     schedules.list(call.cluster()), NodeChoices.of(observations, call.cluster()))));
     routes.page(
         "/clusters/{cluster}/settings",
         Access.ADMIN,
-        call -> {
-          String name = call.cluster();
-          return templates.page(
-              "settings",
-              call,
-              new SettingsView(
-                  workspaces.clusters().get(name),
-                  clusters.secrets(name),
-                  workspaces.stateFiles().hostKeys(name),
-                  accounts.grants().in(name)));
-        });
+        templates.showing(
+            "settings",
+            call ->
+                new SettingsView(
+                    workspaces.clusters().get(call.cluster()),
+                    clusters.secrets(call.cluster()),
+                    workspaces.stateFiles().hostKeys(call.cluster()),
+                    accounts.grants().in(call.cluster()))));
   }
 }

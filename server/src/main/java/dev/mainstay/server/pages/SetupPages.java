@@ -1,7 +1,7 @@
 package dev.mainstay.server.pages;
 
-import dev.mainstay.cluster.providers.ProviderType;
-import dev.mainstay.cluster.servers.ProviderTypes;
+import dev.mainstay.features.servers.ProviderTypes;
+import dev.mainstay.features.servers.providers.ProviderType;
 import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Reply;
@@ -18,19 +18,16 @@ public record SetupPages(Templates templates, Setups setups) {
     routes.page(
         "/add-cluster/provider",
         Access.SERVER_ADMIN,
-        call ->
-            templates.page(
-                "setup/provider",
-                call,
-                ProviderTypes.ALL.stream().map(ProviderType::name).toList()));
+        templates.showing(
+            "setup/provider", _ -> ProviderTypes.ALL.stream().map(ProviderType::name).toList()));
     routes.page(
         "/add-cluster/create",
         Access.SERVER_ADMIN,
-        call -> templates.page("setup/start", call, HostsForm.blank(false)));
+        templates.showing("setup/start", _ -> HostsForm.blank(false)));
     routes.page(
         "/add-cluster/adopt",
         Access.SERVER_ADMIN,
-        call -> templates.page("setup/start", call, HostsForm.blank(true)));
+        templates.showing("setup/start", _ -> HostsForm.blank(true)));
     routes.page(
         Setup.PATH, Access.SERVER_ADMIN, _ -> templates.part("setup/unfinished", setups.list()));
     for (SetupStep step : SetupStep.values()) {

@@ -2,7 +2,7 @@ package dev.mainstay.server.pages;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.mainstay.cluster.volumes.Sizes;
+import dev.mainstay.features.volumes.Sizes;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.time.Instant;

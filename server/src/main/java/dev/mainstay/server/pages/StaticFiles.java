@@ -1,14 +1,9 @@
 package dev.mainstay.server.pages;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.mainstay.model.ResourceText;
 import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.Routes;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -44,11 +39,6 @@ public final class StaticFiles {
   }
 
   private static String resource(String name) {
-    try (InputStream in =
-        Objects.requireNonNull(StaticFiles.class.getResourceAsStream(name), name)) {
-      return new String(in.readAllBytes(), UTF_8);
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
+    return ResourceText.of(StaticFiles.class, name);
   }
 }

@@ -4,6 +4,7 @@ import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.ErrorBody;
 import dev.mainstay.server.http.Listener;
 import dev.mainstay.server.http.Reply;
+import dev.mainstay.server.http.Route;
 import dev.mainstay.server.storage.RandomText;
 import gg.jte.ContentType;
 import gg.jte.TemplateEngine;
@@ -44,6 +45,16 @@ public final class Templates implements Listener.ErrorPages {
     return live.version().equals(call.input().verbatim("seen"))
         ? Reply.NO_CONTENT
         : part("parts/live", live);
+  }
+
+  /** Responds with the page that shows {@code view}. */
+  Route.Handler<Reply> showing(String template, Route.Handler<?> view) {
+    return call -> page(template, call, view.handle(call));
+  }
+
+  /** Responds to the refreshes of a live part. */
+  Route.Handler<Reply> refreshing(Route.Handler<Live> live) {
+    return call -> refreshed(call, live.handle(call));
   }
 
   @Override

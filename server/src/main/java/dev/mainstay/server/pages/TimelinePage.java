@@ -16,24 +16,17 @@ public record TimelinePage(Templates templates, TimelineApi timeline) {
 
   public void addTo(Routes routes) {
     routes.page(
-        "/clusters/{cluster}/timeline",
-        Access.VIEWER,
-        call -> templates.page("timeline", call, events(call)));
+        "/clusters/{cluster}/timeline", Access.VIEWER, templates.showing("timeline", this::events));
     routes.page(
-        "/clusters/{cluster}/live/timeline",
-        Access.VIEWER,
-        call -> templates.refreshed(call, events(call)));
+        "/clusters/{cluster}/live/timeline", Access.VIEWER, templates.refreshing(this::events));
   }
 
   /** Older pages are not refreshed, because each new event would shift them. */
   private Live events(Call call) {
     View view = view(call);
+    Duration every = Duration.ofSeconds(call.input().number("skip").orElse(0L) == 0 ? 5 : 0);
     return templates.live(
-        "parts/events",
-        call,
-        view,
-        "/clusters/" + call.cluster() + "/live/timeline?kind=" + view.kind(),
-        Duration.ofSeconds(call.input().number("skip").orElse(0L) == 0 ? 5 : 0));
+        "parts/events", call, view, call.inCluster("/live/timeline?kind=" + view.kind()), every);
   }
 
   private View view(Call call) {

@@ -1,6 +1,6 @@
 package dev.mainstay.server.pages;
 
-import dev.mainstay.cluster.volumes.ClaimName;
+import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.operations.json.VolumesJson;
 import dev.mainstay.server.health.Observations;
 import dev.mainstay.server.health.VolumeCheck;
@@ -75,26 +75,23 @@ public record VolumePages(
     routes.page(
         VOLUMES + "/live",
         Access.VIEWER,
-        call -> templates.refreshed(call, live(call, state(call, volumes.stored(call), false))));
+        templates.refreshing(call -> live(call, state(call, volumes.stored(call), false))));
     routes.page(
         VOLUMES + "/move",
         Access.VIEWER,
-        call -> templates.refreshed(call, move(call, state(call, volumes.stored(call), false))));
+        templates.refreshing(call -> move(call, state(call, volumes.stored(call), false))));
     routes.page(
         VOLUMES + "/sizes",
         Access.VIEWER,
-        call ->
-            templates.page(
-                "parts/volumeDetails",
-                call,
-                state(call, volumes.measure(call, claimOf(call)), true)));
+        templates.showing(
+            "parts/volumeDetails",
+            call -> state(call, volumes.measure(call, claimOf(call)), true)));
     routes.page(
         VOLUMES + "/backups",
         Access.VIEWER,
-        call ->
-            templates.page(
-                "parts/volumeBackups",
-                call,
+        templates.showing(
+            "parts/volumeBackups",
+            call ->
                 new BackupsView(
                     claimOf(call).toString(),
                     volumes.backups(call),
@@ -156,14 +153,12 @@ public record VolumePages(
 
   /** A refresh would drop the measured sizes. */
   private Live live(Call call, VolumeState state) {
+    String query = state.claim().map(claim -> "?claim=" + Show.query(claim)).orElse("");
     return templates.live(
         "parts/volumeState",
         call,
         state,
-        "/clusters/"
-            + call.cluster()
-            + "/volumes/live"
-            + state.claim().map(claim -> "?claim=" + Show.query(claim)).orElse(""),
+        call.inCluster("/volumes/live" + query),
         state.isMeasured() ? Duration.ZERO : REFRESH);
   }
 
@@ -180,11 +175,7 @@ public record VolumePages(
                     .filter(
                         node -> !node.equals(volume.node()) || volume.transfer().equals("move")))
             .toList();
-    return templates.live(
-        "parts/volumeMove",
-        call,
-        new MoveView(claim, nodes),
-        "/clusters/" + call.cluster() + "/volumes/move?claim=" + Show.query(claim),
-        REFRESH);
+    String path = call.inCluster("/volumes/move?claim=" + Show.query(claim));
+    return templates.live("parts/volumeMove", call, new MoveView(claim, nodes), path, REFRESH);
   }
 }

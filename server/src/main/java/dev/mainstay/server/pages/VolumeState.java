@@ -1,7 +1,7 @@
 package dev.mainstay.server.pages;
 
-import dev.mainstay.cluster.volumes.VolumeError;
-import dev.mainstay.cluster.volumes.copies.Copy;
+import dev.mainstay.features.volumes.VolumeError;
+import dev.mainstay.features.volumes.copies.Copy;
 import dev.mainstay.operations.json.ProblemJson;
 import dev.mainstay.operations.json.VolumesJson;
 import dev.mainstay.server.health.VolumeCheck;

@@ -37,18 +37,16 @@ public record Backups(Path directory) {
   public Listing list(ManagedCluster cluster) throws InterruptedException {
     ListBackups.Listed listed = new BackupOperation(cluster).list(of(cluster));
     return new Listing(
-        listed.backups().stream()
-            .map(backup ->
-                new StoredBackup(
-                    reference(backup),
-                    backup.location() == ListBackups.Location.LOCAL
-                        ? "server"
-                        : backup.location().word(),
-                    backup.record().at(),
-                    backup.record().size(),
-                    backup.record().encrypted().isPresent()))
-            .toList(),
-        listed.unreachable());
+        listed.backups().stream().map(Backups::stored).toList(), listed.unreachable());
+  }
+
+  private static StoredBackup stored(ListBackups.Backup backup) {
+    return new StoredBackup(
+        reference(backup),
+        backup.location() == ListBackups.Location.LOCAL ? "server" : backup.location().word(),
+        backup.record().at(),
+        backup.record().size(),
+        backup.record().encrypted().isPresent());
   }
 
   private static String reference(ListBackups.Backup backup) {
@@ -125,5 +123,20 @@ public record Backups(Path directory) {
 
   Path of(ManagedCluster cluster) {
     return directory.resolve(cluster.spec().name().value());
+  }
+
+  /**
+   * The backups in the server's own directory. Listing them needs no host, so pages need not wait
+   * for the next inspection.
+   */
+  public List<StoredBackup> listLocal(String cluster) {
+    try {
+      return BackupOperation.listLocal(directory.resolve(cluster)).stream()
+          .map(Backups::stored)
+          .toList();
+    } catch (Failure unreadable) {
+      // The inspection reports this, and its list is still shown.
+      return List.of();
+    }
   }
 }

@@ -1,21 +1,22 @@
 package dev.mainstay.server.runs;
 
-import dev.mainstay.cluster.changes.PlanChanges;
-import dev.mainstay.cluster.volumes.VolumeHandling;
+import dev.mainstay.cluster.changes.RunOptions;
+import dev.mainstay.cluster.gate.VolumeHandling;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.ApplyRequest;
 import dev.mainstay.operations.DefragOperation;
-import dev.mainstay.operations.NodeOptions;
 import dev.mainstay.operations.RecoverOperation;
 import dev.mainstay.operations.RenewOperation;
 import dev.mainstay.operations.ResetOperation;
 import dev.mainstay.operations.RestoreOperation;
 import dev.mainstay.operations.UndoOperation;
+import dev.mainstay.operations.apply.NodeOptions;
 import dev.mainstay.operations.autopilot.AutopilotOperation;
 import dev.mainstay.operations.autopilot.Task;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
+import dev.mainstay.operations.run.Preview;
 import dev.mainstay.operations.servers.DestroyOperation;
 import dev.mainstay.operations.servers.DestroyRequest;
 import dev.mainstay.operations.volumes.VolumeOperation;
@@ -27,12 +28,12 @@ import java.util.Set;
 /** Maps each request to the operation that the command line also uses. */
 public record ClusterOperations(Backups backups) implements RunOperations {
   @Override
-  public ApplyOperation.PlanWithDiff plan(
-      RunRequest request, Workspace workspace, ManagedCluster cluster) throws InterruptedException {
+  public Preview plan(RunRequest request, Workspace workspace, ManagedCluster cluster)
+      throws InterruptedException {
     Operation operation = operation(request, workspace, cluster, List.of());
     return operation instanceof ApplyOperation apply
         ? apply.planWithDiff()
-        : new ApplyOperation.PlanWithDiff(operation.plan());
+        : new Preview(operation.plan());
   }
 
   @Override
@@ -90,13 +91,14 @@ public record ClusterOperations(Backups backups) implements RunOperations {
 
   private static ApplyOperation apply(
       RunRequest request, ManagedCluster cluster, List<String> removable) {
-    PlanChanges.Wishes wishes =
-        new PlanChanges.Wishes(
-                names(request.replace()),
-                PlanChanges.Wishes.NONE.drainTimeout(),
-                names(request.reboot()))
-            .handlingVolumes(request.volumes().orElse(VolumeHandling.DEFAULT));
-    return new ApplyOperation(cluster, new ApplyRequest(wishes, names(removable), List.of()));
+    return new ApplyOperation(
+        cluster,
+        new ApplyRequest(
+            RunOptions.NONE
+                .replacing(names(request.replace()))
+                .rebooting(names(request.reboot()))
+                .removing(names(removable))
+                .handlingVolumes(request.volumes().orElse(VolumeHandling.DEFAULT))));
   }
 
   private static Set<NodeName> names(List<String> names) {

@@ -1,7 +1,7 @@
 package dev.mainstay.server.runs;
 
-import dev.mainstay.cluster.drill.DrillReport;
-import dev.mainstay.cluster.drill.Sample;
+import dev.mainstay.features.drill.DrillReport;
+import dev.mainstay.features.drill.Sample;
 import dev.mainstay.operations.json.DrillJson;
 import java.time.Duration;
 import java.util.List;

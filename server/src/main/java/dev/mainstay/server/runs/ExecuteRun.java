@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * only lost the database stops its run when it notices, and holds the cluster lock until then. Two
  * instances therefore never change a cluster at the same time.
  */
-public final class ExecuteRun implements Jobs.Worker {
+public record ExecuteRun(RunContext context) implements Jobs.Worker {
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final Duration ABANDONED_LOCK = Duration.ofSeconds(40);
 
@@ -37,31 +37,26 @@ public final class ExecuteRun implements Jobs.Worker {
   private static final Outcome HANDED_OVER =
       new Outcome(RunState.QUEUED, "The console instance has stopped. The next one takes over.");
 
-  private final RunContext context;
-  private final Runs runs;
-
-  public ExecuteRun(RunContext context) {
-    this.context = context;
-    this.runs = context.runs();
-  }
-
   @Override
   public Optional<Instant> run(String id) throws InterruptedException {
     Optional<Run> waiting =
-        runs.find(id)
+        runs()
+            .find(id)
             .filter(run -> run.state() == RunState.QUEUED || run.state() == RunState.RUNNING);
     if (waiting.isEmpty()) {
       return Optional.empty();
     }
     Optional<Instant> later = Optional.of(context.clock().instant().plus(PAUSE));
-    Optional<Run> claimed = runs.claim(waiting.get());
+    Optional<Run> claimed = runs().claim(waiting.get());
     if (claimed.isEmpty()) {
-      runs.next(waiting.get().cluster())
+      runs()
+          .next(waiting.get().cluster())
           .ifPresent(ahead ->
-              runs.move(
-                  waiting.get(),
-                  RunState.QUEUED,
-                  "Waiting for run " + ahead.number() + " to finish."));
+              runs()
+                  .move(
+                      waiting.get(),
+                      RunState.QUEUED,
+                      "Waiting for run " + ahead.number() + " to finish."));
       return later;
     }
     Run run = claimed.get();
@@ -91,7 +86,7 @@ public final class ExecuteRun implements Jobs.Worker {
     Runnable onStart =
         () -> {
           if (!hasStarted.getAndSet(true)) {
-            runs.start(run);
+            runs().start(run);
             recorder.note(
                 isResumed
                     ? "Resuming the run after its server instance stopped."
@@ -102,7 +97,8 @@ public final class ExecuteRun implements Jobs.Worker {
         () -> {
           boolean mustFinish = hasStarted.get() && run.request().delaysShutdown();
           if ((context.jobs().isClosing() && !mustFinish)
-              || runs.find(run.id())
+              || runs()
+                  .find(run.id())
                   .filter(now -> now.attempt() == run.attempt() && !now.isStopping())
                   .isEmpty()) {
             stop.request();
@@ -196,20 +192,23 @@ public final class ExecuteRun implements Jobs.Worker {
     boolean isHandedOver =
         outcome.state() == RunState.STOPPED
             && context.jobs().isClosing()
-            && !runs.get(run.cluster(), run.number()).isStopping();
+            && !runs().get(run.cluster(), run.number()).isStopping();
     if (isHandedOver) {
-      runs.move(run, HANDED_OVER.state(), HANDED_OVER.message());
+      runs().move(run, HANDED_OVER.state(), HANDED_OVER.message());
       return;
     }
-    outcome.drill().ifPresent(result -> runs.setDrillResult(run, result));
-    if (runs.end(run, outcome.state(), outcome.message(), outcome.rest())
+    outcome.drill().ifPresent(result -> runs().setDrillResult(run, result));
+    if (runs().end(run, outcome.state(), outcome.message(), outcome.rest())
         && outcome.state().isFinal()) {
       if (outcome.state() == RunState.FAILED
           || (outcome.state() == RunState.LAPSED && run.startedAt().isPresent())) {
         context.reportFailure(run, outcome.message());
       }
-      context.jobs().submit(Job.CHECK, run.cluster());
-      context.jobs().submit(Job.INSPECT, run.cluster());
+      context.jobs().recheck(run.cluster());
     }
+  }
+
+  private Runs runs() {
+    return context.runs();
   }
 }

@@ -6,7 +6,6 @@ import dev.mainstay.server.audit.AuditLog;
 import dev.mainstay.server.clusters.Clusters;
 import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
-import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.storage.Database;
 import dev.mainstay.server.storage.Documents;
@@ -53,9 +52,8 @@ public record Retention(
 
   public Periods periods() {
     return database
-        .first(
-            "SELECT value FROM settings WHERE name = 'retention'",
-            row -> row.document("value", Periods.class))
+        .setting("retention")
+        .map(text -> Documents.read(text, Periods.class))
         .orElse(Periods.DEFAULT);
   }
 
@@ -64,26 +62,14 @@ public record Retention(
     String periods =
         Documents.write(
             new Periods(
-                number(call, "historyDays", old.historyDays()),
-                number(call, "backupDays", old.backupDays()),
-                number(call, "minBackups", old.minBackups()),
-                number(call, "planHours", old.planHours()),
-                number(call, "approvalHours", old.approvalHours())));
-    database.update(
-        "INSERT INTO settings VALUES ('retention', ?) ON CONFLICT (name) DO UPDATE SET value ="
-            + " excluded.value",
-        periods);
+                call.input().number("historyDays", old.historyDays(), LARGEST),
+                call.input().number("backupDays", old.backupDays(), LARGEST),
+                call.input().number("minBackups", old.minBackups(), LARGEST),
+                call.input().number("planHours", old.planHours(), LARGEST),
+                call.input().number("approvalHours", old.approvalHours(), LARGEST)));
+    database.setSetting("retention", periods);
     audit.record(call, "retention.set", periods);
     sweep();
-  }
-
-  private static long number(Call call, String field, long old) {
-    long number = call.input().number(field).orElse(old);
-    if (number < 1 || number > LARGEST) {
-      throw Rejected.invalid(
-          field + " must be from 1 to " + LARGEST, "Choose a number in that range.");
-    }
-    return number;
   }
 
   /** Why it is too late to approve or to start {@code run}; empty if it is not. */

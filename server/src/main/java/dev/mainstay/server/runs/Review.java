@@ -29,7 +29,7 @@ public record Review(
     Map<String, String> unknownHostKeys,
     Optional<List<String>> losses) {
 
-  static final PlanJson NO_STEPS = new PlanJson(0, List.of(), List.of(), null);
+  static final PlanJson NO_STEPS = new PlanJson(0, List.of(), List.of(), null, null, null);
 
   /** A review without a plan. */
   static Review ofUnknown(Map<String, String> hostKeys) {

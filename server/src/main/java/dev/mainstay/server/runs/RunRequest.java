@@ -5,12 +5,12 @@ import static dev.mainstay.server.http.Field.Type.LIST;
 import static dev.mainstay.server.http.Field.Type.MAP;
 import static dev.mainstay.server.http.Field.Type.TEXT;
 
-import dev.mainstay.cluster.volumes.ClaimName;
-import dev.mainstay.cluster.volumes.VolumeHandling;
-import dev.mainstay.cluster.volumes.restore.RestoreRequest;
+import dev.mainstay.cluster.gate.VolumeHandling;
+import dev.mainstay.cluster.nodes.data.ClaimName;
+import dev.mainstay.features.volumes.restore.RestoreRequest;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.DrillRequest;
-import dev.mainstay.operations.NodeOptions;
+import dev.mainstay.operations.apply.NodeOptions;
 import dev.mainstay.server.http.Field;
 import dev.mainstay.server.http.Input;
 import dev.mainstay.server.http.Rejected;

@@ -1,26 +1,25 @@
 package dev.mainstay.server.runs;
 
 import dev.mainstay.cluster.changes.ChangeError;
-import dev.mainstay.cluster.drill.Drill;
-import dev.mainstay.cluster.drill.DrillReport;
-import dev.mainstay.cluster.drill.Fault;
-import dev.mainstay.cluster.drill.RunDrill;
 import dev.mainstay.cluster.etcd.BackupEtcd;
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.nodes.gate.LossError;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.cluster.gate.LossError;
+import dev.mainstay.cluster.gate.VolumeHandling;
+import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.volumes.ClaimName;
-import dev.mainstay.cluster.volumes.VolumeError;
-import dev.mainstay.cluster.volumes.VolumeHandling;
-import dev.mainstay.cluster.volumes.backup.VolumeBackups;
 import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.features.drill.Drill;
+import dev.mainstay.features.drill.DrillReport;
+import dev.mainstay.features.drill.Fault;
+import dev.mainstay.features.drill.RunDrill;
+import dev.mainstay.features.volumes.VolumeError;
+import dev.mainstay.features.volumes.backup.VolumeBackups;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.DrillOperation;
 import dev.mainstay.operations.DrillRequest;
 import dev.mainstay.operations.autopilot.Task;
@@ -28,6 +27,7 @@ import dev.mainstay.operations.json.PlanJson;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PlanResult;
+import dev.mainstay.operations.run.Preview;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.volumes.VolumeQueries;
@@ -130,7 +130,7 @@ final class RunWork {
               Optional.empty());
       return new Planned(review, ReviewedSteps.NONE, Optional.empty(), true);
     }
-    ApplyOperation.PlanWithDiff planned = context.operations().plan(request, workspace, cluster);
+    Preview planned = context.operations().plan(request, workspace, cluster);
     Proposal proposal = planned.proposal();
     boolean hasDetails =
         proposal.plan().steps().stream().anyMatch(step -> !Proposal.details(step).isEmpty());
@@ -201,7 +201,7 @@ final class RunWork {
                     secret.updatedAt().truncatedTo(ChronoUnit.SECONDS)));
   }
 
-  private Optional<String> danger(ApplyOperation.PlanWithDiff planned) {
+  private Optional<String> danger(Preview planned) {
     List<String> names =
         Stream.of(
                 planned.removed().stream(),

@@ -141,12 +141,10 @@ public record Runs(Database database, Clusters clusters, AuditLog audit, Clock c
 
   /** Whether a run has been changing the cluster at any time since {@code start}. */
   public boolean wasRunningSince(String cluster, Instant start) {
-    return database.number(
-            "SELECT COUNT(*) AS n FROM runs WHERE cluster = ? AND started_at > 0 AND (finished_at ="
-                + " 0 OR finished_at >= ?)",
-            cluster,
-            start)
-        > 0;
+    return database.exists(
+        "runs WHERE cluster = ? AND started_at > 0 AND (finished_at = 0 OR finished_at >= ?)",
+        cluster,
+        start);
   }
 
   /** The newest run that has started, and has finished after {@code time}. */

@@ -25,15 +25,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The operations that request, approve, stop and resume runs. */
-public final class RunsApi {
+public record RunsApi(RunContext context, Revisions revisions, Authors authors, AuditLog audit) {
   private static final String RUNS = "/clusters/{cluster}/runs";
-
-  private final RunContext context;
-  private final Runs runs;
-  private final Clusters clusters;
-  private final Revisions revisions;
-  private final Authors authors;
-  private final AuditLog audit;
 
   /** Runs, newest first. */
   public record RunList(List<Run> runs) {}
@@ -49,15 +42,6 @@ public final class RunsApi {
   private enum Group {
     MASTERS,
     WORKERS
-  }
-
-  public RunsApi(RunContext context, Revisions revisions, Authors authors, AuditLog audit) {
-    this.authors = authors;
-    this.context = context;
-    this.runs = context.runs();
-    this.clusters = context.workspaces().clusters();
-    this.revisions = revisions;
-    this.audit = audit;
   }
 
   public void addTo(Routes routes) {
@@ -181,14 +165,14 @@ public final class RunsApi {
   }
 
   public List<Run> list(Call call, Optional<RunKind> kind) {
-    return runs.list(call.cluster(), kind, call.input().number("before").orElse(Long.MAX_VALUE));
+    return runs().list(call.cluster(), kind, call.input().number("before").orElse(Long.MAX_VALUE));
   }
 
   /** As {@link #list}, preceded by the running and queued runs that are not on that page. */
   public List<Run> history(Call call) {
     List<Run> page = list(call, Optional.empty());
     return Stream.concat(
-            runs.unfinished(call.cluster()).stream()
+            runs().unfinished(call.cluster()).stream()
                 .filter(run ->
                     run.approvedBy().isPresent()
                         && page.stream().noneMatch(listed -> listed.number() == run.number())),
@@ -198,16 +182,16 @@ public final class RunsApi {
 
   /** The run in the path. */
   public Run run(Call call) {
-    return runs.get(call.cluster(), call.number("run"));
+    return runs().get(call.cluster(), call.number("run"));
   }
 
   public RunDetails details(Run run) {
     return new RunDetails(
         run,
-        runs.review(run),
+        runs().review(run),
         context.progress().steps(run),
         context.progress().log(run),
-        runs.drillResult(run));
+        runs().drillResult(run));
   }
 
   private static RunRequest apply(Call call) {
@@ -224,7 +208,7 @@ public final class RunsApi {
     Optional<Long> revision =
         call.input()
             .number("revision")
-            .map(number -> clusters.revision(call.cluster(), number).number());
+            .map(number -> clusters().revision(call.cluster(), number).number());
     if (revision.isPresent()
         && !List.of(RunKind.APPLY, RunKind.RESTORE, RunKind.RECOVER).contains(request.kind())) {
       throw Rejected.invalid(
@@ -266,7 +250,8 @@ public final class RunsApi {
     Optional<Long> revision =
         Optional.of(earlier.revision())
             .filter(number -> number != earlier.baseRevision() && earlier.startedAt().isEmpty());
-    if (revision.isPresent() && clusters.get(call.cluster()).revision() != earlier.baseRevision()) {
+    if (revision.isPresent()
+        && clusters().get(call.cluster()).revision() != earlier.baseRevision()) {
       throw Rejected.conflict(
           "the cluster file has changed since run "
               + earlier.number()
@@ -310,7 +295,7 @@ public final class RunsApi {
           "only autopilot can start this kind of run",
           "To continue after a failure, resume autopilot on the page of the cluster.");
     }
-    Run run = runs.create(cluster, request, revision, origin);
+    Run run = runs().create(cluster, request, revision, origin);
     context.jobs().submit(Job.PLAN, run.id());
     return run;
   }
@@ -319,7 +304,7 @@ public final class RunsApi {
    * Whether the cluster's rule about a second person allows {@code user} to approve {@code run}.
    */
   public boolean mayApprove(String user, Run run) {
-    return !run.authors().contains(user) || !clusters.get(run.cluster()).needsSecondPerson();
+    return !run.authors().contains(user) || !clusters().get(run.cluster()).needsSecondPerson();
   }
 
   private Run approve(Call call) {
@@ -329,7 +314,7 @@ public final class RunsApi {
     if (run.state() != RunState.AWAITING_APPROVAL) {
       throw notAwaiting(run);
     }
-    Review review = runs.review(run).orElseThrow();
+    Review review = runs().review(run).orElseThrow();
     if (!review.digest().equals(call.input().text("digest"))) {
       throw Rejected.conflict(
           "the digest is not that of this run's plan",
@@ -346,7 +331,7 @@ public final class RunsApi {
     review.danger().ifPresent(call::requireConfirmation);
     List<String> losses = review.losses().orElse(List.of());
     requireAccepted(losses, call.input().list("acceptLoss"));
-    if (!runs.approve(run, call.caller().name())) {
+    if (!runs().approve(run, call.caller().name())) {
       throw notAwaiting(run);
     }
     audit.record(
@@ -379,7 +364,7 @@ public final class RunsApi {
             && users.stream()
                 .anyMatch(user ->
                     context.accounts().has(user, run.request().kind().role(), run.cluster()));
-    if (!isSecondPerson && clusters.get(run.cluster()).needsSecondPerson()) {
+    if (!isSecondPerson && clusters().get(run.cluster()).needsSecondPerson()) {
       throw new Rejected(
           RequestError.SECOND_PERSON_REQUIRED,
           name + " is an author of this change, or does not have the role to approve it",
@@ -409,7 +394,7 @@ public final class RunsApi {
    */
   public void cancelRunsOf(String user) {
     Set<String> names = Set.of(user, PlanRun.SCHEDULE + user);
-    runs.unfinished().stream()
+    runs().unfinished().stream()
         .filter(run -> run.startedAt().isEmpty() && !run.request().kind().isBackup())
         .filter(
             run -> names.contains(run.requestedBy()) || names.contains(run.approvedBy().orElse("")))
@@ -434,8 +419,16 @@ public final class RunsApi {
 
   private boolean stop(Run run, String message) {
     return run.state() == RunState.RUNNING
-        ? runs.requestStop(run)
-        : runs.move(
-            run, run.startedAt().isPresent() ? RunState.STOPPED : RunState.CANCELED, message);
+        ? runs().requestStop(run)
+        : runs()
+            .move(run, run.startedAt().isPresent() ? RunState.STOPPED : RunState.CANCELED, message);
+  }
+
+  private Clusters clusters() {
+    return context.workspaces().clusters();
+  }
+
+  private Runs runs() {
+    return context.runs();
   }
 }

@@ -8,7 +8,6 @@ import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Input;
 import dev.mainstay.server.http.Rejected;
-import dev.mainstay.server.http.Reply;
 import dev.mainstay.server.http.Role;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.runs.Origin;
@@ -62,7 +61,6 @@ public record Schedules(
   public record ScheduleList(List<Schedule> schedules) {}
 
   public void addTo(Routes routes) {
-    String page = "/clusters/{cluster}/schedules";
     routes
         .api("GET", PATH, Access.VIEWER, "List the schedules.")
         .returns(ScheduleList.class, call -> new ScheduleList(list(call.cluster())));
@@ -74,13 +72,10 @@ public record Schedules(
         .required("timeZone", TEXT, "A name such as Europe/Berlin.")
         .fields(RunRequest.DRILL)
         .optional("confirm", TEXT, "For a drill: the name of the cluster.")
-        .returns(
-            Schedule.class,
-            this::add,
-            (call, _) -> Reply.redirect(page.replace("{cluster}", call.cluster())));
+        .returns(Schedule.class, this::add, PATH);
     routes
         .api("DELETE", PATH + "/{id}", Access.ADMIN, "Delete a schedule.")
-        .changes(this::delete, page);
+        .changes(this::delete, PATH);
   }
 
   public List<Schedule> list(String cluster) {
@@ -196,20 +191,10 @@ public record Schedules(
           schedule.task() == ScheduledTask.STATUS ? Job.CHECK : Job.INSPECT, schedule.cluster());
     } else if (schedule.task() == ScheduledTask.DRILL
         && schedule.nextAt().plus(LATEST_DRILL).isBefore(now)) {
-      audit.record(
-          author,
-          "",
-          schedule.cluster(),
-          "schedule.skip",
-          schedule.id() + ": the console was not running at " + schedule.nextAt());
+      skip(schedule, "the console was not running at " + schedule.nextAt());
     } else if (schedule.task() == ScheduledTask.DRILL
         && !accounts.has(schedule.createdBy(), Role.ADMIN, schedule.cluster())) {
-      audit.record(
-          author,
-          "",
-          schedule.cluster(),
-          "schedule.skip",
-          schedule.id() + ": " + schedule.createdBy() + " is no longer an admin of the cluster");
+      skip(schedule, schedule.createdBy() + " is no longer an admin of the cluster");
     } else {
       try {
         Run run =
@@ -222,13 +207,13 @@ public record Schedules(
             "run.request",
             run.number() + ": " + Words.of(schedule.task()));
       } catch (Rejected queueIsFull) {
-        audit.record(
-            author,
-            "",
-            schedule.cluster(),
-            "schedule.skip",
-            schedule.id() + ": " + queueIsFull.getMessage());
+        skip(schedule, String.valueOf(queueIsFull.getMessage()));
       }
     }
+  }
+
+  private void skip(Schedule schedule, String why) {
+    String author = PlanRun.SCHEDULE + schedule.createdBy();
+    audit.record(author, "", schedule.cluster(), "schedule.skip", schedule.id() + ": " + why);
   }
 }

@@ -1,6 +1,6 @@
 package dev.mainstay.server.setup;
 
-import dev.mainstay.cluster.adoption.AdoptionReport;
+import dev.mainstay.features.adoption.AdoptionReport;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterName;
@@ -44,13 +44,7 @@ record CheckSetup(Setup setup, Workspace workspace, SetupLogins logins, Clock cl
   private HostsReport run() throws InterruptedException, IOException {
     try {
       ManagedCluster plain = workspace.cluster(logins, _ -> {});
-      ManagedCluster cluster =
-          new ManagedCluster(
-              plain.file(),
-              plain.spec(),
-              plain.transport().andThen(logins::recording),
-              plain.bundles(),
-              clock);
+      ManagedCluster cluster = plain.through(plain.transport().andThen(logins::recording));
       return setup.hosts().adopts() ? describe(cluster) : check(cluster);
     } catch (Failure failure) {
       return report(logins.nodes(), false, causes(failure), Optional.empty());

@@ -22,9 +22,7 @@ public record FirstRuns(Database database, Clock clock) {
 
   public Jobs.Worker postponing(Jobs.Worker check) {
     return cluster -> {
-      if (database.number(
-              "SELECT COUNT(*) AS n FROM state_files WHERE cluster = ? AND name = ?", cluster, MARK)
-          > 0) {
+      if (database.exists("state_files WHERE cluster = ? AND name = ?", cluster, MARK)) {
         if (!haveFinished(cluster)) {
           return Optional.of(clock.instant().plus(RETRY));
         }

@@ -1,6 +1,6 @@
 package dev.mainstay.server.setup;
 
-import dev.mainstay.cluster.servers.ProviderTypes;
+import dev.mainstay.features.servers.ProviderTypes;
 import dev.mainstay.operations.servers.ProviderTemplate;
 import dev.mainstay.server.clusters.FileSet;
 import dev.mainstay.server.clusters.Secrets;

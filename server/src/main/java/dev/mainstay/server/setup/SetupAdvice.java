@@ -1,8 +1,8 @@
 package dev.mainstay.server.setup;
 
-import dev.mainstay.cluster.adoption.AdoptError;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.stored.StoredError;
+import dev.mainstay.features.adoption.AdoptError;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;

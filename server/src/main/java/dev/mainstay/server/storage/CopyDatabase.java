@@ -41,8 +41,7 @@ public final class CopyDatabase {
    */
   public static long copy(Database source, Database target) {
     return target.inTransaction(() -> {
-      if (TABLES.stream()
-          .anyMatch(table -> target.number("SELECT COUNT(*) AS n FROM " + table) > 0)) {
+      if (TABLES.stream().anyMatch(table -> target.exists(table))) {
         throw new Failure.Refused(
             StorageError.DATABASE_NOT_EMPTY,
             "the target database already contains the data of a console",

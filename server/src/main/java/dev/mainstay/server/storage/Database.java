@@ -16,12 +16,14 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
@@ -180,6 +182,26 @@ public final class Database implements AutoCloseable {
     return list(sql, mapper, arguments).stream().findFirst();
   }
 
+  /** One entry for each row, by the text in the column {@code key}. */
+  public <T> Map<String, T> map(
+      String sql, String key, Function<Row, T> mapper, Object... arguments) {
+    return list(sql, row -> Map.entry(row.text(key), mapper.apply(row)), arguments).stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
+  /** The value in the table {@code settings}. */
+  public Optional<String> setting(String name) {
+    return first("SELECT value FROM settings WHERE name = ?", row -> row.text("value"), name);
+  }
+
+  public void setSetting(String name, String value) {
+    update(
+        "INSERT INTO settings VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET value ="
+            + " excluded.value",
+        name,
+        value);
+  }
+
   /** The column {@code n} of the first row, or zero. */
   public long number(String sql, Object... arguments) {
     return first(sql, row -> row.number("n"), arguments).orElse(0L);
@@ -229,5 +251,10 @@ public final class Database implements AutoCloseable {
   @Override
   public void close() {
     pool.close();
+  }
+
+  /** Whether there is a row in {@code rows}, which is a table with an optional WHERE clause. */
+  public boolean exists(String rows, Object... arguments) {
+    return number("SELECT COUNT(*) AS n FROM " + rows, arguments) > 0;
   }
 }

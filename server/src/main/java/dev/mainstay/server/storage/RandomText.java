@@ -2,8 +2,7 @@ package dev.mainstay.server.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.mainstay.bundle.Digests;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -32,14 +31,6 @@ public final class RandomText {
 
   /** The SHA-256 digest in hexadecimal. */
   public static String digest(String text) {
-    return digest(text.getBytes(UTF_8));
-  }
-
-  public static String digest(byte[] bytes) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException unsupported) {
-      throw new IllegalStateException(unsupported);
-    }
+    return Digests.of(text.getBytes(UTF_8));
   }
 }

@@ -8,12 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The current row of a query. */
-public final class Row {
-  private final ResultSet row;
-
-  Row(ResultSet row) {
-    this.row = row;
-  }
+public record Row(ResultSet row) {
 
   /** Empty for NULL, which only an outer join yields. */
   public String text(String column) {

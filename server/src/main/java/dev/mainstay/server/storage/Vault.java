@@ -41,7 +41,7 @@ public final class Vault {
    */
   public static Vault open(Path file, Database database) {
     try {
-      if (!Files.exists(file) && check(database).isEmpty()) {
+      if (!Files.exists(file) && database.setting(CHECK).isEmpty()) {
         WholeFile.write(
             file,
             Base64.getEncoder().encodeToString(RandomText.bytes(KEY_BYTES)) + "\n",
@@ -56,7 +56,7 @@ public final class Vault {
           "INSERT INTO settings VALUES (?, ?) ON CONFLICT DO NOTHING",
           CHECK,
           vault.seal(CHECK, ""));
-      if (check(database).flatMap(sealed -> vault.tryUnseal(CHECK, sealed)).isEmpty()) {
+      if (database.setting(CHECK).flatMap(sealed -> vault.tryUnseal(CHECK, sealed)).isEmpty()) {
         throw unusable(file, "the database was encrypted with a different key");
       }
       return vault;
@@ -65,11 +65,6 @@ public final class Vault {
     } catch (IllegalArgumentException malformed) {
       throw unusable(file, "it does not contain 32 bytes in base64");
     }
-  }
-
-  private static Optional<String> check(Database database) {
-    return database.first(
-        "SELECT value FROM settings WHERE name = ?", row -> row.text("value"), CHECK);
   }
 
   private static Failure unusable(Path file, String why) {

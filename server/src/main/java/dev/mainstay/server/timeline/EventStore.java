@@ -9,7 +9,6 @@ import dev.mainstay.server.storage.RandomText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Stores the events of timelines. */
 public record EventStore(Database database) {
@@ -30,13 +29,11 @@ public record EventStore(Database database) {
 
   /** Where the next reading of each node's history starts. */
   public Map<String, Instant> cursors(String cluster) {
-    return database
-        .list(
-            "SELECT * FROM event_cursors WHERE cluster = ?",
-            row -> Map.entry(row.text("node"), row.time("read_until")),
-            cluster)
-        .stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    return database.map(
+        "SELECT * FROM event_cursors WHERE cluster = ?",
+        "node",
+        row -> row.time("read_until"),
+        cluster);
   }
 
   /** Adds what is new in {@code history}. */

@@ -2,7 +2,7 @@ package dev.mainstay.server.timeline;
 
 import dev.mainstay.cluster.history.Failover;
 import dev.mainstay.cluster.history.RunRecord;
-import dev.mainstay.cluster.volumes.LossPolicy;
+import dev.mainstay.features.volumes.LossPolicy;
 import dev.mainstay.server.runs.Run;
 import dev.mainstay.server.runs.RunKind;
 import dev.mainstay.server.runs.RunState;

@@ -1,7 +1,7 @@
 package dev.mainstay.server.volumes;
 
-import dev.mainstay.cluster.volumes.ClaimName;
-import dev.mainstay.cluster.volumes.backup.VolumeBackups;
+import dev.mainstay.cluster.nodes.data.ClaimName;
+import dev.mainstay.features.volumes.backup.VolumeBackups;
 import dev.mainstay.model.Failure;
 import dev.mainstay.operations.json.VolumesJson;
 import dev.mainstay.operations.run.ManagedCluster;

@@ -187,4 +187,10 @@ public final class Jobs implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
   }
+
+  /** Starts a status check and a drift check of the cluster. */
+  public void recheck(String cluster) {
+    submit(Job.CHECK, cluster);
+    submit(Job.INSPECT, cluster);
+  }
 }

@@ -2,7 +2,7 @@ package dev.mainstay.server.clusters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.cluster.hosts.EtcdCrash;
+import dev.mainstay.cluster.facts.EtcdCrash;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.server.storage.Documents;
 import java.util.List;

@@ -30,7 +30,7 @@ public final class Checks {
             IntStream.range(0, nodes).mapToObj(Checks::node).toList(),
             null,
             List.of(problems));
-    new Observations(database)
+    new Observations(database, Optional.empty())
         .store(
             "demo",
             new Check(

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.cluster.etcd.bucket.BucketAccess;
-import dev.mainstay.cluster.volumes.backup.BackupInfo;
-import dev.mainstay.cluster.volumes.status.VolumeList;
+import dev.mainstay.features.volumes.backup.BackupInfo;
+import dev.mainstay.features.volumes.status.VolumeList;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.VolumeBackupSpec;
 import dev.mainstay.model.file.VolumeBackupKeys;
@@ -112,7 +112,8 @@ final class VolumesIT {
         state,
         hoursAgo > 2,
         Optional.of(
-            new BackupInfo(claim, "0123abcd", NOW.minusSeconds(3600L * hoursAgo), 1, "live")),
+            new BackupInfo(
+                claim, "0123abcd", NOW.minusSeconds(3600L * hoursAgo), 1, "live", false)),
         "move",
         List.of(copy("5c1e09d7", "kept", "replaced by a restore")));
   }
@@ -140,7 +141,7 @@ final class VolumesIT {
   private void store(VolumeList.Entry... volumes) {
     ClusterSpec spec =
         workspaces.validate(workspaces.clusters().files("demo", 1)).spec().orElseThrow();
-    new Observations(database)
+    new Observations(database, Optional.empty())
         .store(
             "demo",
             new Check(

@@ -17,7 +17,6 @@ public final class Calls {
         "",
         Map.of("cluster", "demo", "number", String.valueOf(number)),
         Input.ofForm(FormClient.encoded(fields)),
-        Map.of(),
-        false);
+        Map.of());
   }
 }

@@ -71,7 +71,7 @@ final class AutopilotRunsIT {
       assertThat(server.execute(crashed).state()).isEqualTo(RunState.STOPPED);
       server.cluster.beforeAutopilot =
           () -> {
-            throw new Failure.Locked(GeneralError.UNSPECIFIED, "locked", "");
+            throw new Failure.Locked(GeneralError.INTERRUPTED, "locked", "");
           };
       assertThat(server.execute(autopilot.submit("demo", 1, TASK).orElseThrow()).state())
           .isEqualTo(RunState.LAPSED);

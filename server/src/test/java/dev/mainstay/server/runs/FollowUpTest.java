@@ -12,7 +12,12 @@ final class FollowUpTest {
   private static Review approved(boolean isPartial, PlanJson.StepJson... steps) {
     PlanJson plan =
         new PlanJson(
-            steps.length, List.of(new PlanJson.PhaseJson("phase", List.of(steps))), null, null);
+            steps.length,
+            List.of(new PlanJson.PhaseJson("phase", List.of(steps))),
+            null,
+            null,
+            null,
+            null);
     return new Review(
         "digest",
         plan,

@@ -5,8 +5,8 @@ import static dev.mainstay.server.runs.SimulatedCluster.IN_DIFF;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.volumes.VolumeError;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.features.volumes.VolumeError;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.server.Engine;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.mainstay.cluster.providers.ProviderFailures;
+import dev.mainstay.features.servers.providers.ProviderFailures;
 import dev.mainstay.server.Engine;
 import dev.mainstay.server.health.CheckCluster;
 import dev.mainstay.server.health.Observations;
@@ -236,7 +236,7 @@ final class RunLifecycleIT {
     CheckCluster check =
         new CheckCluster(
             server.context.workspaces(),
-            new Observations(server.database),
+            new Observations(server.database, Optional.empty()),
             server.runs,
             server.context.notifier());
     check.run("demo");

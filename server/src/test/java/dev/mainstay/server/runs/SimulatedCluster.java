@@ -1,8 +1,8 @@
 package dev.mainstay.server.runs;
 
-import dev.mainstay.cluster.nodes.gate.Consent;
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.nodes.gate.LossGate;
+import dev.mainstay.cluster.gate.Consent;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.cluster.gate.LossGate;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.HostFile;
@@ -18,7 +18,6 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.SuggestedCommand;
-import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.autopilot.Task;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.LockedPlan;
@@ -27,6 +26,7 @@ import dev.mainstay.operations.run.Operation;
 import dev.mainstay.operations.run.PlanResult;
 import dev.mainstay.operations.run.PlanRunner;
 import dev.mainstay.operations.run.PreparedPlan;
+import dev.mainstay.operations.run.Preview;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
@@ -127,10 +127,9 @@ final class SimulatedCluster implements RunOperations {
   }
 
   @Override
-  public ApplyOperation.PlanWithDiff plan(
-      RunRequest request, Workspace workspace, ManagedCluster cluster) {
+  public Preview plan(RunRequest request, Workspace workspace, ManagedCluster cluster) {
     shown = changes(cluster.spec());
-    return new ApplyOperation.PlanWithDiff(propose(cluster.spec()));
+    return new Preview(propose(cluster.spec()));
   }
 
   @Override

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.history.Failover;
 import dev.mainstay.cluster.history.RunRecord;
-import dev.mainstay.cluster.volumes.LossPolicy;
+import dev.mainstay.features.volumes.LossPolicy;
 import dev.mainstay.server.storage.Documents;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -14,17 +14,11 @@ import org.apache.sshd.common.util.net.SshdSocketAddress;
 import org.apache.sshd.core.CoreModuleProperties;
 
 /** An SSH channel of type direct-tcpip (RFC 4254, 7.2). */
-final class MinaChannel implements Channel {
+record MinaChannel(ChannelDirectTcpip channel) implements Channel {
   private static final String LOOPBACK = "127.0.0.1";
 
   /** Who reads slowly holds up who writes, and for as long as that takes. */
   private static final Duration NEVER = Duration.ofDays(365);
-
-  private final ChannelDirectTcpip channel;
-
-  private MinaChannel(ChannelDirectTcpip channel) {
-    this.channel = channel;
-  }
 
   static MinaChannel open(ClientSession session, int port, Duration deadline) throws IOException {
     ChannelDirectTcpip channel = new Forwarded(port);

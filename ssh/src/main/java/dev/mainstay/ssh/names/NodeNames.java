@@ -31,28 +31,14 @@ import java.util.function.Function;
  *   <li>the host itself, if it is reached through a proxy or a tunnel
  *   <li>the address that it had last, with a warning
  * </ol>
+ *
+ * @param transport opens logins, which this closes; empty where no host may be contacted and
+ *     nothing may be written
  */
-public final class NodeNames implements NameResolver {
+public record NodeNames(
+    Path clusterFile, Destinations destinations, Optional<Function<ClusterHome, Hosts>> transport)
+    implements NameResolver {
   private static final int WINDOW = 32;
-
-  private final Path clusterFile;
-  private final Destinations destinations;
-  private final Optional<Function<ClusterHome, Hosts>> transport;
-
-  /**
-   * Resolves nothing yet.
-   *
-   * @param transport opens logins, which this closes; empty where no host may be contacted and
-   *     nothing may be written
-   */
-  public NodeNames(
-      Path clusterFile,
-      Destinations destinations,
-      Optional<Function<ClusterHome, Hosts>> transport) {
-    this.clusterFile = clusterFile;
-    this.destinations = destinations;
-    this.transport = transport;
-  }
 
   @Override
   public Map<NodeName, Answer> resolve(ClusterName cluster, List<Query> queries) {

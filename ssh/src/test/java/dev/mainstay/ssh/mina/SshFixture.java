@@ -107,7 +107,8 @@ abstract class SshFixture {
   }
 
   SshSpec.Jump jump(int port) {
-    return new SshSpec.Jump("127.0.0.1", "jumper", port, Optional.of(userKey));
+    return new SshSpec.Jump(
+        "127.0.0.1", "jumper", port, Optional.of(userKey), SshSpec.Defaults.NONE);
   }
 
   static NodeSpec node(SshSpec ssh) {

@@ -2,12 +2,11 @@ package dev.mainstay.cli.commands.autopilot;
 
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
 import dev.mainstay.operations.autopilot.AutopilotLoop;
 import dev.mainstay.operations.autopilot.AutopilotOperation;
-import dev.mainstay.operations.autopilot.Round;
+import dev.mainstay.operations.autopilot.Inspection;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Owner;
 import dev.mainstay.operations.run.PlanResult;
@@ -16,7 +15,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,7 +22,13 @@ import picocli.CommandLine.Option;
     name = "autopilot",
     description =
         "Watch the cluster until stopped. Follow new addresses, replace dead nodes and install"
-            + " updates, as far as the applied configuration allows.")
+            + " updates, as far as the applied configuration allows.",
+    subcommands = {
+      ControlCommands.Status.class,
+      ControlCommands.Pause.class,
+      ControlCommands.Resume.class,
+      ControlCommands.UpdateFile.class
+    })
 public final class AutopilotCommand extends ClusterCommand {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(2);
@@ -41,22 +45,12 @@ public final class AutopilotCommand extends ClusterCommand {
               + " an action is due.")
   boolean dryRun;
 
-  private AutopilotCommand(Session session) {
-    super(session);
-  }
-
-  public static CommandLine commands(Session session) {
-    CommandLine line = new CommandLine(new AutopilotCommand(session));
-    ControlCommands.all(session).forEach(line::addSubcommand);
-    return line;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    ManagedCluster cluster = options.cluster(session, options.spec(session));
-    AutopilotView view = new AutopilotView(session, options.mode(session));
+    ManagedCluster cluster = options.cluster(options.spec());
+    AutopilotView view = new AutopilotView(session(), options.mode());
     Optional<String> instance =
-        dryRun || once ? Optional.empty() : Optional.of(Owner.thisProcess(session.clock()));
+        dryRun || once ? Optional.empty() : Optional.of(Owner.thisProcess(session().clock()));
     try (AutopilotLoop loop = new AutopilotLoop(instance)) {
       return dryRun
           ? show(cluster, loop, view)
@@ -66,34 +60,37 @@ public final class AutopilotCommand extends ClusterCommand {
 
   private int show(ManagedCluster cluster, AutopilotLoop loop, AutopilotView view)
       throws InterruptedException {
-    Round round = loop.inspect(cluster);
-    if (round.task().isPresent()) {
-      view.preview(round.task().get(), new AutopilotOperation(cluster, round.task().get()).plan());
+    Inspection inspection = loop.inspect(cluster);
+    if (inspection.task().isPresent()) {
+      view.preview(
+          inspection.task().get(), new AutopilotOperation(cluster, inspection.task().get()).plan());
     }
-    view.result(round);
-    return round.task().isPresent() ? ExitCode.CHANGES_PENDING : exitCode(round);
+    view.result(inspection);
+    return inspection.task().isPresent() ? ExitCode.CHANGES_PENDING : exitCode(inspection);
   }
 
   private static int runOnce(ManagedCluster cluster, AutopilotLoop loop, AutopilotView view)
       throws InterruptedException {
-    Round round = loop.inspect(cluster);
-    while (round.task().isPresent()) {
-      view.announce(round.task().get());
+    Inspection inspection = loop.inspect(cluster);
+    while (inspection.task().isPresent()) {
+      view.announce(inspection.task().get());
       PlanResult result =
-          loop.run(cluster, round.task().get(), view, new StopSignal()).plans().getLast();
+          loop.run(cluster, inspection.task().get(), view, new StopSignal()).plans().getLast();
       cluster = LocateNodes.of(cluster, Duration.ZERO);
-      round = loop.inspect(cluster);
+      inspection = loop.inspect(cluster);
       if (!result.isDone()) {
-        view.result(round);
-        return result.outcome() == PlanResult.Outcome.FAILED ? result.exitCode() : exitCode(round);
+        view.result(inspection);
+        return result.outcome() == PlanResult.Outcome.FAILED
+            ? result.exitCode()
+            : exitCode(inspection);
       }
     }
-    view.result(round);
-    return exitCode(round);
+    view.result(inspection);
+    return exitCode(inspection);
   }
 
-  private static int exitCode(Round round) {
-    return round.needsAttention() ? ExitCode.DEGRADED : ExitCode.DONE;
+  private static int exitCode(Inspection inspection) {
+    return inspection.needsAttention() ? ExitCode.DEGRADED : ExitCode.DONE;
   }
 
   /**
@@ -114,11 +111,11 @@ public final class AutopilotCommand extends ClusterCommand {
       while (!stop.isRequested()) {
         long start = System.nanoTime();
         try {
-          Round round = loop.inspect(cluster);
-          view.changed(round);
-          if (round.task().isPresent()) {
-            view.announce(round.task().get());
-            loop.run(cluster, round.task().get(), view, stop);
+          Inspection inspection = loop.inspect(cluster);
+          view.changed(inspection);
+          if (inspection.task().isPresent()) {
+            view.announce(inspection.task().get());
+            loop.run(cluster, inspection.task().get(), view, stop);
           }
         } catch (Failure failure) {
           view.failed(failure);
@@ -141,11 +138,10 @@ public final class AutopilotCommand extends ClusterCommand {
   private ManagedCluster readAgain(ManagedCluster last) {
     try {
       return options
-          .read(session)
+          .read()
           .spec()
           .filter(spec -> spec.name().equals(last.spec().name()))
-          .map(spec ->
-              LocateNodes.of(options.withoutServers(session, spec), LocateNodes.WHILE_WATCHING))
+          .map(spec -> LocateNodes.of(options.withoutServers(spec), LocateNodes.WHILE_WATCHING))
           .orElse(last);
     } catch (Failure unreadable) {
       return last;

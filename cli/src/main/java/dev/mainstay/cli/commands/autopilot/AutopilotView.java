@@ -8,14 +8,14 @@ import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.PlanText;
 import dev.mainstay.cli.text.ResultText;
-import dev.mainstay.cluster.autopilot.logbook.Heartbeat;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.RunListener;
+import dev.mainstay.features.autopilot.run.Heartbeat;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.autopilot.Change;
-import dev.mainstay.operations.autopilot.Round;
+import dev.mainstay.operations.autopilot.Inspection;
 import dev.mainstay.operations.autopilot.Task;
 import dev.mainstay.operations.json.AutopilotJson;
 import dev.mainstay.operations.json.Json;
@@ -47,20 +47,22 @@ final class AutopilotView implements RunObserver {
   }
 
   /** A round of a watch. With JSON output, it is one line. */
-  void changed(Round round) {
+  void changed(Inspection inspection) {
     if (mode.json()
-        && (!round.state().equals(state) || !round.alerts().equals(alerts) || !plans.isEmpty())) {
-      terminal.show(Json.line(AutopilotJson.of(round, plans)));
+        && (!inspection.state().equals(state)
+            || !inspection.alerts().equals(alerts)
+            || !plans.isEmpty())) {
+      terminal.show(Json.line(AutopilotJson.of(inspection, plans)));
     }
-    if (!round.state().equals(state)) {
-      log(summary(round));
+    if (!inspection.state().equals(state)) {
+      log(summary(inspection));
     }
-    round.alerts().stream()
+    inspection.alerts().stream()
         .filter(alert -> !alerts.contains(alert))
         .forEach(alert -> log(alert.report()));
     plans.clear();
-    state = round.state();
-    alerts = round.alerts();
+    state = inspection.state();
+    alerts = inspection.alerts();
     failure = "";
   }
 
@@ -87,26 +89,29 @@ final class AutopilotView implements RunObserver {
   }
 
   /** The last round of a command that exits. */
-  void result(Round round) {
+  void result(Inspection inspection) {
     if (mode.json()) {
-      terminal.showJson(AutopilotJson.of(round, plans));
+      terminal.showJson(AutopilotJson.of(inspection, plans));
       return;
     }
-    if (round.task().isEmpty()) {
-      terminal.show(round.state().equals(Round.WATCHING) ? "No action is due." : summary(round));
+    if (inspection.task().isEmpty()) {
+      terminal.show(
+          inspection.state().equals(Inspection.WATCHING)
+              ? "No action is due."
+              : summary(inspection));
     }
-    problems(round);
+    problems(inspection);
   }
 
-  void status(Round round) {
+  void status(Inspection inspection) {
     if (mode.json()) {
-      result(round);
+      result(inspection);
       return;
     }
-    terminal.show(summary(round));
-    round.instance().map(AutopilotView::describe).ifPresent(terminal::show);
-    round.history().stream()
-        .skip(mode.verbose() ? 0 : Math.max(0, round.history().size() - 20))
+    terminal.show(summary(inspection));
+    inspection.instance().map(AutopilotView::describe).ifPresent(terminal::show);
+    inspection.history().stream()
+        .skip(mode.verbose() ? 0 : Math.max(0, inspection.history().size() - 20))
         .forEach(entry ->
             terminal.show(
                 "%s  %-10s  %s"
@@ -114,12 +119,12 @@ final class AutopilotView implements RunObserver {
                         entry.at().truncatedTo(ChronoUnit.SECONDS),
                         entry.outcome().word(),
                         Change.describe(entry.changes()))));
-    problems(round);
+    problems(inspection);
   }
 
-  private void problems(Round round) {
-    terminal.report(mode.shown(round.alerts()));
-    if (!round.missingFromFile().isEmpty()) {
+  private void problems(Inspection inspection) {
+    terminal.report(mode.shown(inspection.alerts()));
+    if (!inspection.missingFromFile().isEmpty()) {
       terminal.tell(
           Message.of(
               "The cluster file is missing changes of autopilot. Run %s to add them.",
@@ -142,11 +147,11 @@ final class AutopilotView implements RunObserver {
     };
   }
 
-  private static String summary(Round round) {
-    return switch (round.state()) {
-      case Round.WATCHING -> "Autopilot is enabled.";
+  private static String summary(Inspection inspection) {
+    return switch (inspection.state()) {
+      case Inspection.WATCHING -> "Autopilot is enabled.";
       case "busy" -> "Autopilot or a command is changing the cluster.";
-      default -> "Autopilot is " + round.state() + ".";
+      default -> "Autopilot is " + inspection.state() + ".";
     };
   }
 

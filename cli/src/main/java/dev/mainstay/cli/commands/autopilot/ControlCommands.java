@@ -3,48 +3,33 @@ package dev.mainstay.cli.commands.autopilot;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.model.autopilot.ClusterFileEdits;
 import dev.mainstay.operations.UpdateClusterFile;
 import dev.mainstay.operations.autopilot.AutopilotControl;
 import dev.mainstay.operations.json.AutopilotJson;
-import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The subcommands of {@code autopilot}. */
 final class ControlCommands {
   private ControlCommands() {}
 
-  static List<ClusterCommand> all(Session session) {
-    return List.of(
-        new Status(session), new Pause(session), new Resume(session), new UpdateFile(session));
-  }
-
   abstract static class Control extends ClusterCommand {
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec command = CommandLine.Model.CommandSpec.create();
-
-    Control(Session session) {
-      super(session);
-    }
 
     abstract int run(AutopilotControl control) throws InterruptedException;
 
     @Override
     public Integer call() throws InterruptedException {
       // Otherwise, "autopilot -f other.yaml pause" would pause the wrong cluster.
-      if (!command.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
+      if (!commandSpec.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
         throw Usage.error(
-            "options must follow `autopilot " + command.name() + "`",
+            "options must follow `autopilot " + commandSpec.name() + "`",
             "Move them to the end of the command.");
       }
-      return run(new AutopilotControl(options.cluster(session, options.spec(session))));
+      return run(new AutopilotControl(options.cluster(options.spec())));
     }
 
     int show(AutopilotControl control) throws InterruptedException {
-      new AutopilotView(session, options.mode(session)).status(control.status());
+      new AutopilotView(session(), options.mode()).status(control.status());
       return ExitCode.DONE;
     }
   }
@@ -55,9 +40,6 @@ final class ControlCommands {
           "Show whether autopilot is running and may act, what it has done, and what will become of"
               + " each missing node.")
   static final class Status extends Control {
-    Status(Session session) {
-      super(session);
-    }
 
     @Override
     int run(AutopilotControl control) throws InterruptedException {
@@ -71,26 +53,20 @@ final class ControlCommands {
           "Pause all instances of autopilot. A running repair finishes, and maintenance stops"
               + " before the next node.")
   static final class Pause extends Control {
-    Pause(Session session) {
-      super(session);
-    }
 
     @Override
     int run(AutopilotControl control) throws InterruptedException {
-      control.pause(session.userAndTime());
+      control.pause(session().userAndTime());
       return show(control);
     }
   }
 
   @Command(name = "resume", description = "Let autopilot act again after a pause or a failure.")
   static final class Resume extends Control {
-    Resume(Session session) {
-      super(session);
-    }
 
     @Override
     int run(AutopilotControl control) throws InterruptedException {
-      control.resume(session.userAndTime());
+      control.resume(session().userAndTime());
       return show(control);
     }
   }
@@ -101,22 +77,18 @@ final class ControlCommands {
           "Add the changes of autopilot to the cluster file, and keep its comments. Exits with 10"
               + " if you must make a change yourself.")
   static final class UpdateFile extends Control {
-    UpdateFile(Session session) {
-      super(session);
-    }
 
     @Override
     int run(AutopilotControl control) throws InterruptedException {
       ClusterFileEdits.Result result = control.updateFile();
-      Terminal terminal = session.terminal();
       if (options.json()) {
-        terminal.showJson(AutopilotJson.FileJson.of(result));
+        terminal().showJson(AutopilotJson.FileJson.of(result));
       } else if (result.done().isEmpty() && result.manual().isEmpty()) {
-        terminal.show("The cluster file has all changes of autopilot.");
+        show("The cluster file has all changes of autopilot.");
       } else {
-        result.done().forEach(change -> terminal.show("Written: " + change.describe() + "."));
+        result.done().forEach(change -> show("Written: " + change.describe() + "."));
       }
-      terminal.report(UpdateClusterFile.warnings(options.clusterFile(session).toString(), result));
+      terminal().report(UpdateClusterFile.warnings(options.clusterFile().toString(), result));
       return result.manual().isEmpty() ? ExitCode.DONE : ExitCode.CHANGES_PENDING;
     }
   }

@@ -3,8 +3,6 @@ package dev.mainstay.cli.commands.etcd;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.Counts;
 import dev.mainstay.cli.text.EtcdText;
 import dev.mainstay.cluster.etcd.BackupEtcd;
@@ -59,10 +57,6 @@ final class EtcdBackupCommand extends ClusterCommand {
               + " etcd.backup.recipient in the cluster file.")
   List<String> recipients = List.of();
 
-  EtcdBackupCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws Exception {
     if (file != null && (folder != null || keep != null)) {
@@ -72,7 +66,7 @@ final class EtcdBackupCommand extends ClusterCommand {
     if (number != null && number < 1) {
       throw Usage.error("--keep " + number + " would delete every backup", "Pass 1 or more.");
     }
-    ManagedCluster cluster = options.cluster(session);
+    ManagedCluster cluster = options.cluster();
 
     Path to = folder;
     BackupEtcd.Request request =
@@ -84,15 +78,14 @@ final class EtcdBackupCommand extends ClusterCommand {
     long start = System.nanoTime();
     BackupEtcd.Made made = new BackupOperation(cluster).create(request);
     double seconds = Math.round((System.nanoTime() - start) / 1e6) / 1e3;
-    Terminal terminal = session.terminal();
-    made.failed().forEach(terminal::tell);
+    made.failed().forEach(terminal()::tell);
     if (options.json()) {
-      terminal.showJson(EtcdJson.of(made, seconds));
+      terminal().showJson(EtcdJson.of(made, seconds));
       return ExitCode.DONE;
     }
     BackupRecord record = made.record();
-    terminal.out().println(made.file());
-    terminal
+    terminal().out().println(made.file());
+    terminal()
         .err()
         .printf(
             Locale.ROOT,
@@ -106,21 +99,17 @@ final class EtcdBackupCommand extends ClusterCommand {
             Counts.of(record.members(), "member"),
             seconds);
     if (record.encrypted().isEmpty()) {
-      terminal
-          .err()
-          .println(
-              "This backup is not encrypted, so it does not include the CA keys. It can be restored"
-                  + " only while a master survives. To create a backup that survives the loss of"
-                  + " all masters, pass --recipient.");
+      tell(
+          "This backup is not encrypted, so it does not include the CA keys. It can be restored"
+              + " only while a master survives. To create a backup that survives the loss of"
+              + " all masters, pass --recipient.");
       if (record.encryptionConfig().isPresent()) {
-        terminal
-            .err()
-            .println(
-                "The .pki file contains the keys that decrypt the Secrets in the backup. Keep the"
-                    + " .pki file with the backup, and protect both files.");
+        tell(
+            "The .pki file contains the keys that decrypt the Secrets in the backup. Keep the"
+                + " .pki file with the backup, and protect both files.");
       }
     }
-    made.removed().forEach(old -> terminal.err().println("Deleted " + old));
+    made.removed().forEach(old -> tell("Deleted " + old));
     return ExitCode.DONE;
   }
 }

@@ -2,8 +2,6 @@ package dev.mainstay.cli.commands.etcd;
 
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.EtcdText;
 import dev.mainstay.cluster.etcd.ListBackups;
 import dev.mainstay.operations.BackupOperation;
@@ -33,22 +31,17 @@ final class EtcdBackupsCommand extends ClusterCommand {
       })
   @Nullable Path folder;
 
-  EtcdBackupsCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws Exception {
     Path in = folder;
     if (in != null && !Files.isDirectory(in)) {
       throw Usage.error("--in: " + in + " is not a directory", "Check the path.");
     }
-    ManagedCluster cluster = options.cluster(session);
+    ManagedCluster cluster = options.cluster();
 
     Path here = in == null ? cluster.home().etcdBackups() : in;
     ListBackups.Listed listed = new BackupOperation(cluster).list(here);
-    Terminal terminal = session.terminal();
-    terminal.show(options.json() ? Json.text(EtcdJson.of(listed)) : EtcdText.table(listed, here));
-    return terminal.exitCodeWithout(listed.unreachable());
+    show(options.json() ? Json.text(EtcdJson.of(listed)) : EtcdText.table(listed, here));
+    return terminal().exitCodeWithout(listed.unreachable());
   }
 }

@@ -1,9 +1,7 @@
 package dev.mainstay.cli.commands.etcd;
 
 import dev.mainstay.cli.options.ClusterCommand;
-import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.operations.DefragOperation;
-import dev.mainstay.operations.run.ManagedCluster;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -14,13 +12,8 @@ import picocli.CommandLine.Command;
             + " when its database is full.")
 final class EtcdDefragCommand extends ClusterCommand {
 
-  EtcdDefragCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    ManagedCluster cluster = options.cluster(session);
-    return options.run(session, cluster, new DefragOperation(cluster));
+    return options.run(DefragOperation::new);
   }
 }

@@ -2,8 +2,6 @@ package dev.mainstay.cli.commands.etcd;
 
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.EtcdText;
 import dev.mainstay.cluster.etcd.EtcdMembers;
 import dev.mainstay.operations.StatusOperation;
@@ -19,16 +17,11 @@ import picocli.CommandLine.Command;
             + " is lost.")
 final class EtcdMembersCommand extends ClusterCommand {
 
-  EtcdMembersCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws Exception {
-    EtcdMembers members = new StatusOperation(options.cluster(session)).members();
-    Terminal terminal = session.terminal();
-    terminal.show(options.json() ? Json.text(EtcdJson.of(members)) : EtcdText.table(members));
-    terminal.report(members.unreachable());
+    EtcdMembers members = new StatusOperation(options.cluster()).members();
+    show(options.json() ? Json.text(EtcdJson.of(members)) : EtcdText.table(members));
+    terminal().report(members.unreachable());
     if (!members.hasQuorum()) {
       return ExitCode.DOWN;
     }

@@ -1,10 +1,8 @@
 package dev.mainstay.cli.commands.etcd;
 
 import dev.mainstay.cli.options.ClusterCommand;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.operations.NodeOptions;
 import dev.mainstay.operations.RecoverOperation;
-import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.apply.NodeOptions;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,14 +22,9 @@ final class EtcdRecoverCommand extends ClusterCommand {
               + " repeated.")
   List<String> lost = List.of();
 
-  EtcdRecoverCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    ManagedCluster cluster = options.cluster(session);
     return options.runDestructive(
-        session, cluster, new RecoverOperation(cluster, NodeOptions.parse("--lost", lost)));
+        cluster -> new RecoverOperation(cluster, NodeOptions.parse("--lost", lost)));
   }
 }

@@ -2,10 +2,8 @@ package dev.mainstay.cli.commands.etcd;
 
 import dev.mainstay.cli.options.BackupChoice;
 import dev.mainstay.cli.options.ClusterCommand;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.operations.NodeOptions;
 import dev.mainstay.operations.RestoreOperation;
-import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.apply.NodeOptions;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,16 +27,9 @@ final class EtcdRestoreCommand extends ClusterCommand {
               + " machine. Can be repeated.")
   List<String> replace = List.of();
 
-  EtcdRestoreCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    ManagedCluster cluster = options.cluster(session);
-    return options.runDestructive(
-        session,
-        cluster,
+    return options.runDestructive(cluster ->
         new RestoreOperation(
             cluster, backup.file, backup.identity(), NodeOptions.parse("--replace", replace)));
   }

@@ -1,10 +1,8 @@
 package dev.mainstay.cli.commands.etcd;
 
 import dev.mainstay.cli.options.ClusterCommand;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.operations.NodeOptions;
 import dev.mainstay.operations.UndoOperation;
-import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.apply.NodeOptions;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,14 +20,8 @@ final class EtcdUndoCommand extends ClusterCommand {
           "Continue without this master, because it is permanently lost. Can be repeated.")
   List<String> lost = List.of();
 
-  EtcdUndoCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    ManagedCluster cluster = options.cluster(session);
-    return options.run(
-        session, cluster, new UndoOperation(cluster, NodeOptions.parse("--lost", lost)));
+    return options.run(cluster -> new UndoOperation(cluster, NodeOptions.parse("--lost", lost)));
   }
 }

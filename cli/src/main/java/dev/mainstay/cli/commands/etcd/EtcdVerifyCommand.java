@@ -3,8 +3,6 @@ package dev.mainstay.cli.commands.etcd;
 import dev.mainstay.cli.options.BackupChoice;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cluster.etcd.VerifyBackup;
 import dev.mainstay.operations.BackupOperation;
 import dev.mainstay.operations.json.EtcdJson;
@@ -19,23 +17,18 @@ import picocli.CommandLine.Mixin;
 final class EtcdVerifyCommand extends ClusterCommand {
   @Mixin BackupChoice backup = new BackupChoice();
 
-  EtcdVerifyCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws Exception {
     VerifyBackup.Proof proof =
-        new BackupOperation(options.cluster(session)).verify(backup.file, backup.identity());
-    Terminal terminal = session.terminal();
+        new BackupOperation(options.cluster()).verify(backup.file, backup.identity());
     if (options.json()) {
-      terminal.showJson(EtcdJson.of(proof));
+      terminal().showJson(EtcdJson.of(proof));
     } else {
       if (!proof.file().toString().equals(backup.file)) {
-        terminal.err().println("The backup is " + proof.file() + ".");
+        tell("The backup is " + proof.file() + ".");
       }
-      proof.proven().forEach(line -> terminal.out().println("verified: " + line));
-      proof.open().forEach(line -> terminal.out().println("not verified: " + line));
+      proof.proven().forEach(line -> show("verified: " + line));
+      proof.open().forEach(line -> show("not verified: " + line));
     }
     return proof.open().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
   }

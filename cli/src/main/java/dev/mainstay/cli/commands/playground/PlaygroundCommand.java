@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.GlobalOptions;
+import dev.mainstay.cli.options.SessionCommand;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.CliError;
 import dev.mainstay.cli.terminal.ExitCode;
@@ -25,57 +26,53 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code playground} group of commands, which manage test hosts on this machine. */
+@Command(
+    name = "playground",
+    description =
+        "Create and control a playground: a set of test hosts that run as containers on this"
+            + " machine.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      PlaygroundUpCommand.class,
+      PlaygroundCommand.Down.class,
+      PlaygroundCommand.ListHosts.class,
+      PlaygroundCommand.Exec.class,
+      PlaygroundCommand.Stop.class,
+      PlaygroundCommand.Start.class,
+      PlaygroundCommand.Cut.class,
+      PlaygroundCommand.Heal.class,
+      PlaygroundCommand.Move.class,
+      PlaygroundCommand.Add.class,
+      PlaygroundCommand.Remove.class
+    })
 public final class PlaygroundCommand {
-  private PlaygroundCommand() {}
 
-  public static CommandLine commands(Session session) {
-    CommandLine line = new CommandLine(new Group());
-    line.addSubcommand(new PlaygroundUpCommand(session));
-    line.addSubcommand(new Down(session));
-    line.addSubcommand(new ListHosts(session));
-    line.addSubcommand(new Exec(session));
-    line.addSubcommand(new Stop(session));
-    line.addSubcommand(new Start(session));
-    line.addSubcommand(new Cut(session));
-    line.addSubcommand(new Heal(session));
-    line.addSubcommand(new Move(session));
-    line.addSubcommand(new Add(session));
-    line.addSubcommand(new Remove(session));
-    return line;
-  }
+  /** A command without the global options. It also accepts --playground, as all others do. */
+  abstract static class OnPlayground extends SessionCommand {
+    @Mixin Choice choice = new Choice();
 
-  @Command(
-      name = "playground",
-      description =
-          "Create and control a playground: a set of test hosts that run as containers on this"
-              + " machine.",
-      synopsisSubcommandLabel = "COMMAND")
-  static final class Group {}
-
-  /**
-   * Mutable (filled by picocli): selects a playground in commands that do not have the global
-   * options.
-   */
-  static final class AnyChoice extends Choice {
     @Option(names = "--playground", paramLabel = "NAME", description = "The same as --name.")
     void choose(String playground) {
-      name = playground;
+      choice.name = playground;
+    }
+
+    Playground playground() {
+      return choice.playground(session());
     }
   }
 
   /** Mutable (filled by picocli): selects a playground. */
-  static class Choice {
+  static final class Choice {
     @Option(
         names = "--name",
         paramLabel = "NAME",
@@ -117,21 +114,15 @@ public final class PlaygroundCommand {
   static PlaygroundProgress talk(Session session) {
     return new PlaygroundProgress() {
       @Override
-      public void note(String line) {
+      public void note(CharSequence line) {
         session.terminal().tell(line);
-      }
-
-      @Override
-      public void note(Message message) {
-        session.terminal().tell(message);
       }
 
       @Override
       public void done(String part, Duration elapsed) {
         session
             .terminal()
-            .err()
-            .println(String.format(Locale.ROOT, "%7.1f s  %s", elapsed.toMillis() / 1000.0, part));
+            .tell(String.format(Locale.ROOT, "%7.1f s  %s", elapsed.toMillis() / 1000.0, part));
       }
     };
   }
@@ -140,25 +131,18 @@ public final class PlaygroundCommand {
       name = "down",
       description =
           "Delete the playground with all of its hosts, its network bridge and its state.")
-  static final class Down implements Callable<Integer> {
-    @Mixin AnyChoice choice = new AnyChoice();
+  static final class Down extends OnPlayground {
 
     @Option(
         names = "--yes",
         description = "Has no effect, because this command never asks for confirmation.")
     boolean yes;
 
-    private final Session session;
-
-    Down(Session session) {
-      this.session = session;
-    }
-
     @Override
     public Integer call() {
-      Playground playground = choice.playground(session);
-      if (!playground.down(talk(session))) {
-        session.terminal().tell(playground.absence().report());
+      Playground playground = playground();
+      if (!playground.down(talk(session()))) {
+        tell(playground.absence().report());
       }
       return ExitCode.DONE;
     }
@@ -176,24 +160,19 @@ public final class PlaygroundCommand {
   static final class ListHosts extends ClusterCommand {
     @Mixin Choice choice = new Choice();
 
-    ListHosts(Session session) {
-      super(session);
-    }
-
     @Override
     public Integer call() {
-      Playground playground = choice.playground(session, options);
+      Playground playground = choice.playground(session(), options);
       if (!playground.exists()) {
-        session.terminal().tell(playground.absence().report());
+        tell(playground.absence().report());
       }
       List<PlaygroundHost> hosts = playground.hosts();
       if (options.json()) {
-        session.terminal().showJson(hosts.stream().map(HostJson::of).toList());
+        terminal().showJson(hosts.stream().map(HostJson::of).toList());
         return ExitCode.DONE;
       }
       for (PlaygroundHost host : hosts) {
-        session
-            .terminal()
+        terminal()
             .out()
             .printf("%-12s %-16s %s%n", host.name(), host.address(), host.state().word());
       }
@@ -202,8 +181,7 @@ public final class PlaygroundCommand {
   }
 
   @Command(name = "exec", description = "Run a command on a host as root.")
-  static final class Exec implements Callable<Integer> {
-    @Mixin AnyChoice choice = new AnyChoice();
+  static final class Exec extends OnPlayground {
 
     @Parameters(index = "0", paramLabel = "HOST", description = "The host.")
     String host = "";
@@ -217,15 +195,9 @@ public final class PlaygroundCommand {
                 + " command's options.")
     List<String> command = List.of();
 
-    private final Session session;
-
-    Exec(Session session) {
-      this.session = session;
-    }
-
     @Override
     public Integer call() {
-      Playground playground = choice.playground(session);
+      Playground playground = playground();
       NodeName name = node(host);
       return playground.exec(name, withKubeconfig(command, path -> playground.hasFile(name, path)));
     }
@@ -241,72 +213,49 @@ public final class PlaygroundCommand {
   }
 
   /** A command that acts on one host. */
-  abstract static class OnHost implements Callable<Integer> {
-    @Mixin AnyChoice choice = new AnyChoice();
-
+  abstract static class OnHost extends OnPlayground {
     @Parameters(paramLabel = "HOST", description = "The host.")
     String host = "";
 
-    private final Session session;
-
-    OnHost(Session session) {
-      this.session = session;
-    }
-
-    abstract void act(Playground playground, NodeName name);
-
-    @Override
-    public Integer call() {
-      act(choice.playground(session), node(host));
+    int act(BiConsumer<Playground, NodeName> action) {
+      action.accept(playground(), node(host));
       return ExitCode.DONE;
     }
   }
 
   @Command(name = "stop", description = "Power off a host immediately. Its disk is kept.")
   static final class Stop extends OnHost {
-    Stop(Session session) {
-      super(session);
-    }
 
     @Override
-    void act(Playground playground, NodeName name) {
-      playground.stop(name);
+    public Integer call() {
+      return act(Playground::stop);
     }
   }
 
   @Command(name = "start", description = "Power on a host.")
   static final class Start extends OnHost {
-    Start(Session session) {
-      super(session);
-    }
 
     @Override
-    void act(Playground playground, NodeName name) {
-      playground.start(name);
+    public Integer call() {
+      return act(Playground::start);
     }
   }
 
   @Command(name = "cut", description = "Disconnect a host from the network.")
   static final class Cut extends OnHost {
-    Cut(Session session) {
-      super(session);
-    }
 
     @Override
-    void act(Playground playground, NodeName name) {
-      playground.cut(name);
+    public Integer call() {
+      return act(Playground::cut);
     }
   }
 
   @Command(name = "heal", description = "Reconnect a host to the network.")
   static final class Heal extends OnHost {
-    Heal(Session session) {
-      super(session);
-    }
 
     @Override
-    void act(Playground playground, NodeName name) {
-      playground.heal(name);
+    public Integer call() {
+      return act(Playground::heal);
     }
   }
 
@@ -315,8 +264,7 @@ public final class PlaygroundCommand {
       description =
           "Change the addresses of hosts, all at the same moment. The cluster file is changed only"
               + " with --edit.")
-  static final class Move implements Callable<Integer> {
-    @Mixin AnyChoice choice = new AnyChoice();
+  static final class Move extends OnPlayground {
 
     @Parameters(
         arity = "1..*",
@@ -331,12 +279,6 @@ public final class PlaygroundCommand {
                 + " addresses of the load balancer add-on move with them.")
     boolean edit;
 
-    private final Session session;
-
-    Move(Session session) {
-      this.session = session;
-    }
-
     @Override
     public Integer call() {
       Map<NodeName, Address> to = new LinkedHashMap<>();
@@ -350,7 +292,7 @@ public final class PlaygroundCommand {
                           "\"" + address + "\" is not an IPv4 address",
                           "Use a value such as m1=10.77.0.31. The IPv6 address of the host is"
                               + " derived from it."))));
-      choice.playground(session).move(to, edit);
+      playground().move(to, edit);
       return ExitCode.DONE;
     }
   }
@@ -360,8 +302,7 @@ public final class PlaygroundCommand {
       description =
           "Create an additional empty host, and print the line to add to the cluster file for that"
               + " host.")
-  static final class Add implements Callable<Integer> {
-    @Mixin AnyChoice choice = new AnyChoice();
+  static final class Add extends OnPlayground {
 
     @Option(names = "--master", description = "Create the host for a master.")
     boolean master;
@@ -387,19 +328,13 @@ public final class PlaygroundCommand {
     @Parameters(paramLabel = "NAME", description = "The new host's name.")
     @Nullable String name;
 
-    private final Session session;
-
-    Add(Session session) {
-      this.session = session;
-    }
-
     @Override
     public Integer call() {
       if (master && worker) {
         throw Usage.conflict("--master", "--worker");
       }
       NodeName host = node(String.valueOf(name));
-      Playground playground = choice.playground(session);
+      Playground playground = playground();
       playground.add(
           master ? Role.MASTER : Role.WORKER,
           host,
@@ -407,20 +342,18 @@ public final class PlaygroundCommand {
               .withDebian(DebianRelease.of(debian))
               .withSshPort(sshPort)
               .withPackages(packages.toArray(String[]::new)));
-      session.terminal().out().println(playground.line(host));
+      terminal().out().println(playground.line(host));
       // standard output has the line alone, for scripts
-      session
-          .terminal()
-          .tell(
-              Message.of(
-                  """
-                      To add a node, put this line under `%s` in %s and run %s.
-                      To replace a failed node, set that node's address to the address of the new host and run %s.\
-                  """,
-                  master ? "masters" : "workers",
-                  playground.clusterFile(),
-                  mainstay("apply"),
-                  mainstay("apply --replace NAME")));
+      tell(
+          Message.of(
+              """
+                  To add a node, put this line under `%s` in %s and run %s.
+                  To replace a failed node, set that node's address to the address of the new host and run %s.\
+              """,
+              master ? "masters" : "workers",
+              playground.clusterFile(),
+              mainstay("apply"),
+              mainstay("apply --replace NAME")));
       return ExitCode.DONE;
     }
   }
@@ -430,24 +363,14 @@ public final class PlaygroundCommand {
       description =
           "Power off and delete a host, including its disk. The host must not be in the cluster"
               + " file.")
-  static final class Remove implements Callable<Integer> {
-    @Mixin AnyChoice choice = new AnyChoice();
-
-    @Parameters(paramLabel = "HOST", description = "The host.")
-    String host = "";
+  static final class Remove extends OnHost {
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     boolean yes;
 
-    private final Session session;
-
-    Remove(Session session) {
-      this.session = session;
-    }
-
     @Override
     public Integer call() {
-      Playground playground = choice.playground(session);
+      Playground playground = playground();
       PlaygroundHost its = playground.host(node(host));
       if (playground.nodes().stream().anyMatch(node -> node.name().equals(its.name()))) {
         throw new Failure.Refused(
@@ -457,12 +380,12 @@ public final class PlaygroundCommand {
             Message.of(
                 "First remove that node from the cluster file and run %s.", mainstay("apply")));
       }
-      Terminal terminal = session.terminal();
       if (!yes
-          && !(terminal.interactive()
-              && terminal.confirm(
-                  "This deletes the host %s (%s) and its disk. Continue?"
-                      .formatted(host, its.address())))) {
+          && !(terminal().interactive()
+              && terminal()
+                  .confirm(
+                      "This deletes the host %s (%s) and its disk. Continue?"
+                          .formatted(host, its.address())))) {
         throw Terminal.notConfirmed("Answer yes when asked, or pass `--yes`.");
       }
       playground.remove(its.name());

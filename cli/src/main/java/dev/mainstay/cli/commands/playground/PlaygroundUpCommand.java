@@ -7,7 +7,7 @@ import dev.mainstay.cli.options.BundleChoice;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
-import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cluster.changes.RunOptions;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterFile;
@@ -37,16 +37,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "up",
@@ -100,15 +96,9 @@ final class PlaygroundUpCommand extends ClusterCommand {
               + " creates the hosts.")
   boolean provider;
 
-  @Spec @Nullable CommandSpec command;
-
-  PlaygroundUpCommand(Session session) {
-    super(session);
-  }
-
   @Override
   public Integer call() throws Exception {
-    Playground playground = choice.playground(session, options);
+    Playground playground = choice.playground(session(), options);
     options.playground = choice.name;
     PlaygroundSpec asked = asked();
     if (provider && asked.families() == IpFamilies.IPV6) {
@@ -125,49 +115,45 @@ final class PlaygroundUpCommand extends ClusterCommand {
     // what is wrong with it is said later, by who needs it
     Optional<ClusterSpec> present =
         Files.exists(playground.clusterFile())
-            ? ClusterFile.read(playground.clusterFile(), session.home()).spec()
+            ? ClusterFile.read(playground.clusterFile(), session().home()).spec()
             : Optional.empty();
     if (playground.exists()) {
-      ignored(asked, present, playground.hosts()).forEach(session.terminal()::tell);
+      ignored(asked, present, playground.hosts()).forEach(terminal()::tell);
       provideBundle(asked, present);
     } else {
       try (MachinePreparation machine =
-          playground.prepare(asked, PlaygroundCommand.talk(session))) {
+          playground.prepare(asked, PlaygroundCommand.talk(session()))) {
         provideBundle(asked, present);
         machine.await();
       }
     }
     Optional<Path> disk = hostsOnly || playground.exists() ? Optional.empty() : preparedDisk(asked);
     if (provider && !playground.exists()) {
-      new PlaygroundProvider(PlaygroundHome.ofUser(session.environment()), choice.name)
-          .up(asked, disk, PlaygroundCommand.talk(session));
+      new PlaygroundProvider(PlaygroundHome.ofUser(session().environment()), choice.name)
+          .up(asked, disk, PlaygroundCommand.talk(session()));
     } else {
-      playground.up(asked, disk, PlaygroundCommand.talk(session));
+      playground.up(asked, disk, PlaygroundCommand.talk(session()));
     }
     if (addons != null) {
-      playground.addBuiltInAddons(present.orElseGet(() -> options.spec(session)));
+      playground.addBuiltInAddons(present.orElseGet(options::spec));
     }
     int code = ExitCode.DONE;
     if (!hostsOnly) {
       options.yes = true;
-      ManagedCluster cluster = options.cluster(session);
-      code =
-          options.run(
-              session, cluster, new ApplyOperation(cluster, ApplyRequest.PLAIN, "playground up"));
+      ManagedCluster cluster = options.cluster();
+      code = options.run(cluster, new ApplyOperation(cluster, ApplyRequest.PLAIN, "playground up"));
     }
     if (code == ExitCode.DONE && !options.json()) {
-      session
-          .terminal()
-          .show(
-              hostsOnly
-                  ? Message.of(
-                      provider
-                          ? "The provider is ready. The cluster file is %s.\nNext, run %s."
-                          : "The hosts are running. Their cluster file is %s.\nNext, run %s.",
-                      playground.clusterFile(),
-                      mainstay("plan"))
-                  : "The cluster file is %s.\nTry these commands:\n%s"
-                      .formatted(playground.clusterFile(), suggestions(playground, present)));
+      show(
+          hostsOnly
+              ? Message.of(
+                  provider
+                      ? "The provider is ready. The cluster file is %s.\nNext, run %s."
+                      : "The hosts are running. Their cluster file is %s.\nNext, run %s.",
+                  playground.clusterFile(),
+                  mainstay("plan"))
+              : "The cluster file is %s.\nTry these commands:\n%s"
+                  .formatted(playground.clusterFile(), suggestions(playground, present)));
     }
     return code;
   }
@@ -176,32 +162,31 @@ final class PlaygroundUpCommand extends ClusterCommand {
       throws InterruptedException {
     if (!hostsOnly) {
       present
-          .map(spec -> options.bundles(session, spec))
-          .orElseGet(() -> BundleChoice.plainSupply(session))
+          .map(options::bundles)
+          .orElseGet(() -> BundleChoice.plainSupply(session()))
           .forPlayground(present.map(ClusterSpec::kubernetes).orElse(asked.kubernetes()));
     }
   }
 
   private Optional<Path> preparedDisk(PlaygroundSpec asked) throws InterruptedException {
-    return new PreparedDisks(PlaygroundHome.ofUser(session.environment()))
+    return new PreparedDisks(PlaygroundHome.ofUser(session().environment()))
         .provide(
             asked,
-            BundleChoice.plainSupply(session).forPlayground(asked.kubernetes()).digest(),
+            BundleChoice.plainSupply(session()).forPlayground(asked.kubernetes()).digest(),
             this::installArtifacts,
-            PlaygroundCommand.talk(session));
+            PlaygroundCommand.talk(session()));
   }
 
   private boolean installArtifacts(Path file) throws InterruptedException {
     ManagedCluster cluster =
         new ManagedCluster(
             file,
-            ClusterFile.read(file, session.home()).spec().orElseThrow(),
-            known -> options.hosts(session, known),
-            BundleChoice.plainSupply(session).forPlans(),
-            session.clock());
+            ClusterFile.read(file, session().home()).spec().orElseThrow(),
+            options::hosts,
+            BundleChoice.plainSupply(session()).forPlans(),
+            session().clock());
     RunResult result =
-        new ApplyOperation(
-                cluster, new ApplyRequest(ApplyRequest.PLAIN.options(), Set.of(), List.of("hosts")))
+        new ApplyOperation(cluster, new ApplyRequest(RunOptions.NONE.onlyPhases(List.of("hosts"))))
             .run(Approval.AUTOMATIC, RunObserver.NONE, new StopSignal());
     return result.exitCode() == ExitCode.DONE;
   }
@@ -282,7 +267,7 @@ final class PlaygroundUpCommand extends ClusterCommand {
   }
 
   private boolean isGiven(String option) {
-    return Objects.requireNonNull(command).commandLine().getParseResult().hasMatchedOption(option);
+    return commandSpec.commandLine().getParseResult().hasMatchedOption(option);
   }
 
   private static IpFamilies families(ClusterSpec spec) {
@@ -292,8 +277,7 @@ final class PlaygroundUpCommand extends ClusterCommand {
   }
 
   private String suggestions(Playground playground, Optional<ClusterSpec> present) {
-    ClusterSpec spec =
-        options.cluster(session, present.orElseGet(() -> options.spec(session))).spec();
+    ClusterSpec spec = options.cluster(present.orElseGet(options::spec)).spec();
     return suggestions(spec, playground.hosts(), pauseImage(spec.kubernetes()));
   }
 
@@ -304,7 +288,7 @@ final class PlaygroundUpCommand extends ClusterCommand {
    * @param image one that is on every node and runs as it is
    */
   String suggestions(ClusterSpec spec, List<PlaygroundHost> hosts, Optional<String> image) {
-    Function<SuggestedCommand, String> spell = session.terminal().suggestions()::spell;
+    Function<SuggestedCommand, String> spell = terminal().suggestions()::spell;
     NodeName master = host(spec.masters().getFirst(), hosts);
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -344,7 +328,10 @@ final class PlaygroundUpCommand extends ClusterCommand {
   }
 
   private Optional<String> pauseImage(KubernetesVersion kubernetes) {
-    return BundleChoice.plainSupply(session).cache().find(kubernetes, Architecture.here()).stream()
+    return BundleChoice.plainSupply(session())
+        .cache()
+        .find(kubernetes, Architecture.here())
+        .stream()
         .flatMap(bundle -> bundle.manifest().artifacts().stream())
         .filter(artifact -> artifact.name().endsWith("/pause"))
         .map(Artifact::reference)

@@ -31,16 +31,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Carries out the {@code serve} commands. No other class of the command line uses the server. */
-final class RunServer {
+record RunServer(Session session) {
   private static final Path USUAL_FILE = Path.of("cluster.yaml");
-
-  private final Session session;
-  private final Terminal terminal;
-
-  RunServer(Session session) {
-    this.session = session;
-    this.terminal = session.terminal();
-  }
 
   int serve(ServeCommand options) throws InterruptedException {
     ServerSettings settings =
@@ -57,10 +49,11 @@ final class RunServer {
                     Optional.of(Path.of("/etc/ssh")).filter(_ -> !options.allowsOwnMachine))
                 .allowProviders(options.providers),
             session.clock(),
-            line -> terminal.err().println(session.clock().instant() + " " + line));
+            line -> terminal().err().println(session.clock().instant() + " " + line));
     List<Path> named = namedFiles(options);
     try (UntilStopped signal =
-            new UntilStopped(terminal, Thread.currentThread(), Jobs.LONGEST_STOP.plusSeconds(30));
+            new UntilStopped(
+                terminal(), Thread.currentThread(), Jobs.LONGEST_STOP.plusSeconds(30));
         Server server = new Server(settings)) {
       named.forEach(file -> importCluster(server, file, options.importsDeleted));
       if (named.isEmpty() && Files.isRegularFile(USUAL_FILE)) {
@@ -68,7 +61,7 @@ final class RunServer {
       }
       server.start();
       signal.serve();
-      terminal.tell(
+      tell(
           "The server is listening on "
               + server.url()
               + ". Its data is in "
@@ -78,12 +71,10 @@ final class RunServer {
           .firstSignInLink()
           .ifPresentOrElse(
               this::showLink,
-              () ->
-                  terminal.tell(
-                      Message.of("If you cannot sign in, run %s.", mainstay("serve login"))));
+              () -> tell(Message.of("If you cannot sign in, run %s.", mainstay("serve login"))));
       signal.endWith(ExitCode.DONE);
       signal.await(ChronoUnit.FOREVER.getDuration());
-      terminal.tell("Stopping the console.");
+      tell("Stopping the console.");
     }
     return ExitCode.DONE;
   }
@@ -91,9 +82,7 @@ final class RunServer {
   private List<Path> namedFiles(ServeCommand options) {
     List<Path> files = new ArrayList<>(options.files);
     if (options.playground != null) {
-      GlobalOptions global = new GlobalOptions();
-      global.playground = options.playground;
-      files.add(global.clusterFile(session));
+      files.add(GlobalOptions.fileOfPlayground(session, options.playground));
     }
     return files;
   }
@@ -103,7 +92,7 @@ final class RunServer {
     try {
       importCluster(server, USUAL_FILE, importsDeleted);
     } catch (Failure.InvalidFile invalid) {
-      terminal.tell(invalid.report());
+      tell(invalid.report());
     }
   }
 
@@ -112,15 +101,13 @@ final class RunServer {
     result
         .revision()
         .ifPresent(number ->
-            terminal.tell(
+            tell(
                 number == 1
                     ? "Imported cluster " + result.cluster() + " from " + file + "."
                     : "Imported %s as revision %s of cluster %s. To use it, apply it on the Change page."
                         .formatted(file, number, result.cluster())));
-    result
-        .secrets()
-        .forEach(source -> terminal.tell("Stored an encrypted copy of " + source + "."));
-    terminal.report(result.warnings());
+    result.secrets().forEach(source -> tell("Stored an encrypted copy of " + source + "."));
+    terminal().report(result.warnings());
   }
 
   int printLink(StorageOptions options, String user) {
@@ -131,8 +118,8 @@ final class RunServer {
   }
 
   private void showLink(String link) {
-    terminal.tell("Open this link to sign in. It works once, within 15 minutes:");
-    terminal.show(link);
+    tell("Open this link to sign in. It works once, within 15 minutes:");
+    terminal().show(link);
   }
 
   int migrate(StorageOptions options) {
@@ -141,7 +128,7 @@ final class RunServer {
     }
     ServerStorage source = storage(options, Optional.empty(), Optional.empty());
     long rows = source.copyTo(options.database);
-    terminal.tell(
+    tell(
         "Copied %s rows. The SQLite database is unchanged. Start the console with the same `--database`. Every instance needs the same encryption key."
             .formatted(rows));
     return ExitCode.DONE;
@@ -225,5 +212,13 @@ final class RunServer {
             secret,
             Optional.ofNullable(options.nameClaim),
             Objects.requireNonNullElse(options.groupsClaim, "groups")));
+  }
+
+  private Terminal terminal() {
+    return session.terminal();
+  }
+
+  private void tell(CharSequence text) {
+    terminal().tell(text);
   }
 }

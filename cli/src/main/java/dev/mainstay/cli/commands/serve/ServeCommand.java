@@ -1,13 +1,12 @@
 package dev.mainstay.cli.commands.serve;
 
-import dev.mainstay.cli.terminal.Session;
+import dev.mainstay.cli.options.SessionCommand;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** Mutable (filled by picocli): the options of {@code serve}. */
@@ -18,8 +17,9 @@ import picocli.CommandLine.Option;
       "",
       "The console imports cluster.yaml if it exists, and prints a link that signs you in. Clusters"
           + " and the other commands work without it."
-    })
-public final class ServeCommand implements Callable<Integer> {
+    },
+    subcommands = {ServeCommand.LoginCommand.class, ServeCommand.MigrateCommand.class})
+public final class ServeCommand extends SessionCommand {
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
@@ -133,29 +133,16 @@ public final class ServeCommand implements Callable<Integer> {
       description = "Let cluster files name the machine that the console runs on as a node.")
   boolean allowsOwnMachine;
 
-  private final Session session;
-
-  private ServeCommand(Session session) {
-    this.session = session;
-  }
-
-  public static CommandLine commands(Session session) {
-    ServeCommand serve = new ServeCommand(session);
-    return new CommandLine(serve)
-        .addSubcommand(new LoginCommand(session, serve.storage))
-        .addSubcommand(new MigrateCommand(session, serve.storage));
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    return new RunServer(session).serve(this);
+    return new RunServer(session()).serve(this);
   }
 
   @Command(
       name = "login",
       description =
           "Print a one-time link that signs you in. Run it on the console's machine, as its user.")
-  static final class LoginCommand implements Callable<Integer> {
+  static final class LoginCommand extends SessionCommand {
     @Mixin StorageOptions storage = new StorageOptions();
 
     @Option(
@@ -167,17 +154,9 @@ public final class ServeCommand implements Callable<Integer> {
                 + " missing.")
     String user = "";
 
-    private final Session session;
-    private final StorageOptions ofParent;
-
-    LoginCommand(Session session, StorageOptions ofParent) {
-      this.ofParent = ofParent;
-      this.session = session;
-    }
-
     @Override
     public Integer call() {
-      return new RunServer(session).printLink(storage.orElse(ofParent), user);
+      return new RunServer(session()).printLink(storage.orElse(storageOfParent(commandSpec)), user);
     }
   }
 
@@ -186,20 +165,16 @@ public final class ServeCommand implements Callable<Integer> {
       description =
           "Copy the console's data from SQLite to the empty PostgreSQL database that --database"
               + " names. Stop the console first.")
-  static final class MigrateCommand implements Callable<Integer> {
+  static final class MigrateCommand extends SessionCommand {
     @Mixin StorageOptions storage = new StorageOptions();
-
-    private final Session session;
-    private final StorageOptions ofParent;
-
-    MigrateCommand(Session session, StorageOptions ofParent) {
-      this.ofParent = ofParent;
-      this.session = session;
-    }
 
     @Override
     public Integer call() {
-      return new RunServer(session).migrate(storage.orElse(ofParent));
+      return new RunServer(session()).migrate(storage.orElse(storageOfParent(commandSpec)));
     }
+  }
+
+  private static StorageOptions storageOfParent(CommandSpec subcommand) {
+    return ((ServeCommand) subcommand.parent().userObject()).storage;
   }
 }

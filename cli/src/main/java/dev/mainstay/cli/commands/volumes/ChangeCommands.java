@@ -3,11 +3,8 @@ package dev.mainstay.cli.commands.volumes;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.LossOptions;
 import dev.mainstay.cli.options.Usage;
-import dev.mainstay.cli.terminal.Session;
-import dev.mainstay.cluster.volumes.ClaimName;
-import dev.mainstay.cluster.volumes.restore.RestoreRequest;
-import dev.mainstay.model.GoDuration;
-import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.cluster.nodes.data.ClaimName;
+import dev.mainstay.features.volumes.restore.RestoreRequest;
 import dev.mainstay.operations.volumes.VolumeOperation;
 import java.time.Duration;
 import java.util.List;
@@ -32,15 +29,13 @@ final class ChangeCommands {
     @Nullable String text;
 
     Duration get() {
-      return text == null
-          ? VolumeOperation.DEFAULT_TIMEOUT
-          : GoDuration.parse(text)
-              .filter(Duration::isPositive)
-              .orElseThrow(() ->
-                  Usage.error(
-                      "--timeout: \"" + text + "\" is not a duration",
-                      "Use a value such as 90s, 5m or 1h."));
+      return text == null ? VolumeOperation.DEFAULT_TIMEOUT : Usage.timeout("--timeout", text);
     }
+  }
+
+  abstract static class OnClaim extends ClusterCommand {
+    @Parameters(paramLabel = "NAMESPACE/CLAIM", description = "The claim.")
+    String claim = "";
   }
 
   @Command(
@@ -48,25 +43,17 @@ final class ChangeCommands {
       description =
           "Move a volume, and the other volumes of its pods, to another node. Mainstay copies while"
               + " the pods run, and stops them only for the last changes. The claim is not edited.")
-  static final class Move extends ClusterCommand {
-    @Parameters(paramLabel = "NAMESPACE/CLAIM", description = "The claim.")
-    String claim = "";
+  static final class Move extends OnClaim {
 
     @Option(names = "--to", paramLabel = "NODE", required = true, description = "The new node.")
     String node = "";
 
     @Mixin Timeout timeout = new Timeout();
 
-    Move(Session session) {
-      super(session);
-    }
-
     @Override
     public Integer call() throws InterruptedException {
       ClaimName name = ClaimName.parse(claim);
-      ManagedCluster cluster = options.cluster(session);
-      return options.run(
-          session, cluster, VolumeOperation.move(cluster, name, node, timeout.get()));
+      return options.run(cluster -> VolumeOperation.move(cluster, name, node, timeout.get()));
     }
   }
 
@@ -119,10 +106,6 @@ final class ChangeCommands {
 
     @Mixin Timeout timeout = new Timeout();
 
-    Restore(Session session) {
-      super(session);
-    }
-
     @Override
     public Integer call() throws InterruptedException {
       if (all != claims.isEmpty()) {
@@ -137,11 +120,8 @@ final class ChangeCommands {
               node,
               Optional.ofNullable(as).map(ClaimName::parse),
               copy);
-      ManagedCluster cluster = options.cluster(session);
       return options.runDestructive(
-          session,
-          cluster,
-          VolumeOperation.restore(cluster, request, timeout.get(), losses.accepted()));
+          cluster -> VolumeOperation.restore(cluster, request, timeout.get(), losses.accepted()));
     }
   }
 
@@ -150,22 +130,14 @@ final class ChangeCommands {
       description =
           "Return a claim to the data that a restore has replaced, or cancel its unfinished move or"
               + " restore.")
-  static final class Undo extends ClusterCommand {
-    @Parameters(paramLabel = "NAMESPACE/CLAIM", description = "The claim.")
-    String claim = "";
+  static final class Undo extends OnClaim {
 
     @Mixin Timeout timeout = new Timeout();
-
-    Undo(Session session) {
-      super(session);
-    }
 
     @Override
     public Integer call() throws InterruptedException {
       ClaimName name = ClaimName.parse(claim);
-      ManagedCluster cluster = options.cluster(session);
-      return options.runDestructive(
-          session, cluster, VolumeOperation.undo(cluster, name, timeout.get()));
+      return options.runDestructive(cluster -> VolumeOperation.undo(cluster, name, timeout.get()));
     }
   }
 
@@ -174,9 +146,7 @@ final class ChangeCommands {
       description =
           "Delete the copies of a volume that are not in use, such as the data that a restore has"
               + " replaced, or the directory of a deleted claim.")
-  static final class Discard extends ClusterCommand {
-    @Parameters(paramLabel = "NAMESPACE/CLAIM", description = "The claim.")
-    String claim = "";
+  static final class Discard extends OnClaim {
 
     @Option(
         names = "--copy",
@@ -186,15 +156,10 @@ final class ChangeCommands {
                 + " claim, except those of an earlier claim with its name.")
     String copy = "";
 
-    Discard(Session session) {
-      super(session);
-    }
-
     @Override
     public Integer call() throws InterruptedException {
       ClaimName name = ClaimName.parse(claim);
-      ManagedCluster cluster = options.cluster(session);
-      return options.runDestructive(session, cluster, VolumeOperation.discard(cluster, name, copy));
+      return options.runDestructive(cluster -> VolumeOperation.discard(cluster, name, copy));
     }
   }
 }

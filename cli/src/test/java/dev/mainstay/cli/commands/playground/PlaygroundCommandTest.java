@@ -3,6 +3,7 @@ package dev.mainstay.cli.commands.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cli.Captured;
+import dev.mainstay.cli.Main;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,8 +78,10 @@ final class PlaygroundCommandTest {
   }
 
   private PlaygroundUpCommand up(String... arguments) {
-    PlaygroundUpCommand up = new PlaygroundUpCommand(Captured.in(home).session());
-    new CommandLine(up).parseArgs(arguments);
+    PlaygroundUpCommand up = new PlaygroundUpCommand();
+    new CommandLine(new Main(Captured.in(home).session()))
+        .addSubcommand(up)
+        .parseArgs(Stream.concat(Stream.of("up"), Stream.of(arguments)).toArray(String[]::new));
     return up;
   }
 

@@ -1,8 +1,10 @@
 package dev.mainstay.cluster.certificates.serving;
 
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.controller.requests.ReportedNames;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.Wait;
@@ -84,7 +86,7 @@ record ApproveServingRequests(ClusterSpec spec, RemoteScripts remote, Clock cloc
   private ReportedNames reportedNames() throws InterruptedException {
     for (NodeSpec master : spec.masters()) {
       try {
-        Output output = remote.look(master, ReportedNames.SCRIPT, List.of(), DEADLINE);
+        Output output = remote.look(master, ServingFeature.REPORTED_NAMES, List.of(), DEADLINE);
         if (output.isSuccess()) {
           return ReportedNames.parse(output.stdout());
         }
@@ -116,9 +118,7 @@ record ApproveServingRequests(ClusterSpec spec, RemoteScripts remote, Clock cloc
         }
       }
       if (objects.approve(
-          listed.get().stream()
-              .filter(item -> genuine.contains(item.at("/metadata/name").asString("")))
-              .toList())) {
+          listed.get().stream().filter(item -> genuine.contains(Fields.name(item))).toList())) {
         return Optional.of(genuine.size());
       }
     }

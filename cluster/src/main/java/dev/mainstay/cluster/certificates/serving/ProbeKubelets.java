@@ -2,10 +2,9 @@ package dev.mainstay.cluster.certificates.serving;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterSpec;
@@ -55,16 +54,12 @@ record ProbeKubelets(Hosts hosts) {
     Collections.shuffle(nodes);
     List<String> sample = nodes.subList(0, Math.min(SAMPLE, nodes.size()));
     Map<NodeName, String> outputs = new TreeMap<>();
-    FanOut.map(
-            Observe.ready(spec, facts.hosts()),
+    Queries queries = new Queries(hosts);
+    FanOut.byItem(
+            facts.readyMasters(spec),
             WINDOW,
-            master ->
-                Map.entry(
-                    master.name(),
-                    new Queries(hosts)
-                        .run(master, "certificates/serving/kubelets", sample, DEADLINE)
-                        .orElse("")))
-        .forEach(output -> outputs.put(output.getKey(), output.getValue()));
+            master -> queries.run(master, "certificates/serving/kubelets", sample, DEADLINE))
+        .forEach((master, output) -> outputs.put(master.name(), output.orElse("")));
     return problems(spec, outputs);
   }
 

@@ -4,6 +4,7 @@ import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.model.Failure;
@@ -65,7 +66,6 @@ record RequestObjects(RemoteScripts remote, NodeSpec master) {
         .put("status", "True")
         .put("reason", "MainstayApprove")
         .put("message", "Mainstay has checked the names and addresses of this request.");
-    return ApiRequest.send(
-        "PUT", KIND.path("", request.at("/metadata/name").asString("")) + "/approval", approved);
+    return ApiRequest.send("PUT", KIND.path("", Fields.name(request)) + "/approval", approved);
   }
 }

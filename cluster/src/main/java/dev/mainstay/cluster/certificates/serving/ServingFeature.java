@@ -2,8 +2,7 @@ package dev.mainstay.cluster.certificates.serving;
 
 import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.certificates.NodeCertificates;
-import dev.mainstay.cluster.checks.cluster.StatusError;
-import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.pipeline.Observation;
@@ -13,6 +12,7 @@ import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.controller.requests.ReportedNames;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
@@ -23,6 +23,8 @@ import tools.jackson.databind.JsonNode;
 
 /** Approves the serving certificates that kubelets request with {@code serverTLSBootstrap}. */
 public final class ServingFeature implements Feature {
+  static final String REPORTED_NAMES = "certificates/serving/reported-names";
+
   private static final String PHASE = "certificates/serving";
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
@@ -33,8 +35,7 @@ public final class ServingFeature implements Feature {
   public void observe(Observation observation) {
     PlanInput input = observation.input();
     if (ServingRequests.areEnabled(input.spec())) {
-      Optional<NodeSpec> master =
-          Observe.ready(input.spec(), input.facts().hosts()).stream().findFirst();
+      Optional<NodeSpec> master = input.facts().readyMasters(input.spec()).stream().findFirst();
       RemoteScripts remote = new RemoteScripts(observation.hosts());
       // If a query fails, nothing that depends on it is approved.
       List<JsonNode> items =
@@ -45,8 +46,8 @@ public final class ServingFeature implements Feature {
         rules =
             rules.with(
                 master
-                    .flatMap(one ->
-                        new Queries(remote).run(one, ReportedNames.SCRIPT, List.of(), DEADLINE))
+                    .flatMap(
+                        one -> new Queries(remote).run(one, REPORTED_NAMES, List.of(), DEADLINE))
                     .map(ReportedNames::parse)
                     .orElse(ReportedNames.NONE));
       }

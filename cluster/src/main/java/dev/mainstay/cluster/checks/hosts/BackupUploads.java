@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.checks.hosts;
 
+import dev.mainstay.cluster.facts.HostReport;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -12,20 +13,17 @@ import java.util.Optional;
  */
 public record BackupUploads(
     boolean isConfigured, Optional<String> failure, Optional<Duration> age) {
-  /** Parses the lines {@code bucket} and {@code upload OK AGE REASON} of {@code health.sh}. */
-  static BackupUploads parse(String text) {
+  /** Reads the lines {@code bucket} and {@code upload OK AGE REASON}. */
+  static BackupUploads of(HostReport report) {
     Optional<String[]> upload =
-        text.lines()
-            .map(line -> line.split(" ", 4))
-            .filter(words -> words[0].equals("upload") && words.length >= 3)
-            .findFirst();
+        report.first("upload").map(line -> line.split(" ", 3)).filter(words -> words.length >= 2);
     return new BackupUploads(
-        text.lines().anyMatch("bucket"::equals),
+        report.has("bucket"),
         upload
-            .filter(words -> !words[1].equals("1"))
-            .map(words -> words.length == 4 && !words[3].isBlank() ? words[3] : "unknown error"),
+            .filter(words -> !words[0].equals("1"))
+            .map(words -> words.length == 3 && !words[2].isBlank() ? words[2] : "unknown error"),
         upload
-            .filter(words -> words[2].matches("[0-9]{1,18}"))
-            .map(words -> Duration.ofSeconds(Long.parseLong(words[2]))));
+            .filter(words -> words[1].matches("[0-9]{1,18}"))
+            .map(words -> Duration.ofSeconds(Long.parseLong(words[1]))));
   }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.checks.hosts;
 
+import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.cluster.upkeep.UpkeepReport;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.NodeSpec;
@@ -13,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The parsed output of {@code health.sh} on one host.
+ * The health of one host, as {@code checks/hosts/prelude-health.sh} reports it.
  *
  * @param backends the masters that the local proxy forwards to, except the fallback. A master lists
  *     only itself, as {@code self}, which is up while its API server is running
@@ -78,58 +79,56 @@ public record HostHealth(
   }
 
   public static HostHealth parse(String text) {
+    return of(HostReport.parse(text));
+  }
+
+  public static HostHealth of(HostReport report) {
     List<Backend> backends = new ArrayList<>();
     Set<String> lost = new HashSet<>();
     boolean serving = false;
-    Optional<OwnBackup> backup = Optional.empty();
-    Map<Address, String> pods = new HashMap<>();
-    List<String> stalledPeers = new ArrayList<>();
     boolean alive = true; // also of a master that is not finished, whose proxy does not watch it
-    for (String line : text.split("\n", -1)) {
-      String[] words = line.strip().split(" ", -1);
-      if (words[0].equals("backup") && words.length == 3) {
-        backup = Optional.of(new OwnBackup(words[1].equals("1"), age(words[2])));
+    for (String line : report.all("backend")) {
+      String[] words = line.split(" ", -1);
+      if (words.length < 3) {
         continue;
       }
-      if (words[0].equals("stalled-peer") && words.length == 2) {
-        Address.parse(words[1]).ifPresent(address -> stalledPeers.add(address.value()));
-        continue;
-      }
-      if (words[0].equals("pod") && words.length == 3) {
-        Address.parse(words[2]).ifPresent(address -> pods.put(address, words[1]));
-        continue;
-      }
-      if (!words[0].equals("backend") || words.length < 4) {
-        continue;
-      }
-      String server = words[2];
-      String state = words[3];
+      String server = words[1];
+      String state = words[2];
       boolean settled = isForAWhile(words[words.length - 1]);
-      if (words[1].equals("masters") && !server.startsWith("last-")) {
+      if (words[0].equals("masters") && !server.startsWith("last-")) {
         // the way to itself has no check ("no check"): whether it is alive is asked beside it
         backends.add(new Backend(server, state.startsWith("UP") || state.equals("no")));
         // "DOWN 1/3" is one whose probes succeed again
-        if (state.equals("DOWN") && words.length == 5 && settled) {
+        if (state.equals("DOWN") && words.length == 4 && settled) {
           lost.add(server);
         }
-      } else if (words[1].equals("ready")) {
+      } else if (words[0].equals("ready")) {
         serving = state.startsWith("UP") && settled;
-      } else if (words[1].equals("alive")) {
+      } else if (words[0].equals("alive")) {
         alive = state.startsWith("UP");
       }
     }
     if (!alive) {
       backends.replaceAll(one -> one.name().equals(SELF) ? new Backend(SELF, false) : one);
     }
+    Map<Address, String> pods = new HashMap<>();
+    report
+        .byPath("pod")
+        .forEach((address, pod) -> Address.parse(address).ifPresent(valid -> pods.put(valid, pod)));
     return new HostHealth(
         backends,
         lost,
         serving,
-        backup,
+        report.byName("backup").entrySet().stream()
+            .findFirst()
+            .map(line -> new OwnBackup(line.getKey().equals("1"), age(line.getValue()))),
         pods,
-        stalledPeers,
-        UpkeepReport.parse(text),
-        Optional.of(BackupUploads.parse(text)));
+        report.all("stalled-peer").stream()
+            .flatMap(peer -> Address.parse(peer).stream())
+            .map(Address::value)
+            .toList(),
+        UpkeepReport.of(report),
+        Optional.of(BackupUploads.of(report)));
   }
 
   /** {@code seconds} are empty where HAProxy does not count them: for a server without checks. */

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.checks.hosts;
 
-import dev.mainstay.cluster.checks.cluster.NodeFaults;
-import dev.mainstay.cluster.hosts.PathLimit;
+import dev.mainstay.cluster.facts.PathLimit;
+import dev.mainstay.cluster.health.NodeFaults;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.FanOut;
@@ -36,16 +36,12 @@ public record MeasureTunnels(Hosts hosts) {
             .limit(MOST_NODES)
             .toList();
     Map<NodeName, List<PathLimit>> limits = new HashMap<>();
-    FanOut.map(
+    Queries queries = new Queries(hosts);
+    FanOut.byItem(
             suspects,
             MOST_NODES,
-            node ->
-                Map.entry(
-                    node.name(),
-                    new Queries(hosts)
-                        .run(node, "checks/hosts/tunnel-mtu", peers.apply(node), DEADLINE)
-                        .orElse("")))
-        .forEach(output -> limits.put(output.getKey(), PathLimit.parseAll(output.getValue())));
+            node -> queries.run(node, "checks/hosts/tunnel-mtu", peers.apply(node), DEADLINE))
+        .forEach((node, output) -> limits.put(node.name(), PathLimit.parseAll(output.orElse(""))));
     return NodeFaults.pathLimits(spec, facts, limits);
   }
 }

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.checks.hosts;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.Message;

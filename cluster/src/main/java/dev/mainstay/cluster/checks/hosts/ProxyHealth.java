@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.checks.hosts;
 
-import dev.mainstay.cluster.checks.cluster.StatusError;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;

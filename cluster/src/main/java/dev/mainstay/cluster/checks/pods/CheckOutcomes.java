@@ -5,7 +5,6 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponses;
 import dev.mainstay.cluster.api.KubeClient;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.QueryError;
@@ -84,7 +83,8 @@ public record CheckOutcomes(RemoteScripts remote, ClusterState cluster, Clock cl
         () ->
             api.tryRead(Stream.concat(lists.stream(), controlPlane.requests().stream()).toList()));
     List<Problem> problems = new ArrayList<>();
-    List<NodeInspection> nodes = recent.isPresent() ? recent.get() : inspect(problems::add);
+    List<NodeInspection> nodes =
+        recent.isPresent() ? recent.get() : inspect(isThorough, problems::add);
     List<NodeInspection> ready = nodes.stream().filter(node -> node.kube().ready()).toList();
     ApiResponses responses =
         query.take(api, Duration.ofSeconds(isThorough ? 30 : 10)).orElse(ApiResponses.NONE);
@@ -114,18 +114,19 @@ public record CheckOutcomes(RemoteScripts remote, ClusterState cluster, Clock cl
   }
 
   KubeClient api() {
-    return KubeClient.checking(
-        "the API", remote, Observe.ready(cluster.spec(), cluster.facts().hosts()));
+    return KubeClient.checking("the API", remote, cluster.facts().readyMasters(cluster.spec()));
   }
 
   /** Inspects the nodes that are in service, and warns about those where that fails. */
-  List<NodeInspection> inspect(Consumer<Problem> warn) throws InterruptedException {
+  List<NodeInspection> inspect(boolean isThorough, Consumer<Problem> warn)
+      throws InterruptedException {
     List<NodeSpec> nodes = NodeInspection.nodesInService(cluster.spec(), cluster.facts());
     List<NodeInspection> seen =
         FanOut.present(
             nodes,
             node ->
-                NodeInspection.query(new Queries(remote), cluster.spec(), cluster.facts(), node));
+                NodeInspection.query(
+                    new Queries(remote), cluster.spec(), cluster.facts(), node, isThorough));
     Set<String> failed =
         nodes.stream()
             .map(node -> node.name().value())

@@ -109,7 +109,7 @@ record ControlPlaneActivity(KubeClient api, ClusterSpec spec, boolean isThorough
     Fields.items(responses.object(EXTENSIONS))
         .filter(service ->
             Fields.text(Fields.condition(service, "Available"), "/status").equals("False"))
-        .map(service -> Fields.text(service, "/metadata/name"))
+        .map(Fields::name)
         .forEach(name ->
             problems.add(
                 Problem.warning(
@@ -177,7 +177,7 @@ record ControlPlaneActivity(KubeClient api, ClusterSpec spec, boolean isThorough
                 item.path("webhooks")
                     .valueStream()
                     .anyMatch(one -> Fields.text(one, "/name").equals(webhook.group(1))))
-            .forEach(item -> candidates.add(kind + "/" + Fields.text(item, "/metadata/name")));
+            .forEach(item -> candidates.add(kind + "/" + Fields.name(item)));
       }
     }
     return candidates.size() == 1

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.checks.pods;
 
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
-import dev.mainstay.cluster.remote.GoJson;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Shell;

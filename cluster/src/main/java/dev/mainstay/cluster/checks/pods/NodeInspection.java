@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.checks.pods;
 
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NetworkSpec;
@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -23,8 +22,8 @@ import java.util.Optional;
 record NodeInspection(
     NodeSpec node,
     ClusterApi.KubeNode kube,
-    Duration clockAhead,
-    Map<String, List<String>> lines,
+    HostFacts host,
+    HostReport report,
     List<Sandbox> pods) {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
@@ -53,26 +52,29 @@ record NodeInspection(
         && host.installed().isActive("containerd");
   }
 
-  /** Empty if the query fails. {@code node} must be in service. */
+  /**
+   * Empty if the query fails. {@code node} must be in service. A quick round probes from one pod,
+   * unless a NetworkPolicy may rule that one out.
+   */
   static Optional<NodeInspection> query(
-      Queries queries, ClusterSpec spec, ClusterFacts facts, NodeSpec node) {
+      Queries queries, ClusterSpec spec, ClusterFacts facts, NodeSpec node, boolean isThorough) {
     NetworkSpec network = spec.network();
     List<String> arguments = new ArrayList<>();
+    arguments.add(
+        isThorough || facts.api().filter(ClusterApi::hasNetworkPolicies).isPresent() ? "4" : "1");
     arguments.add(network.plugin() == NetworkSpec.Plugin.FLANNEL ? network.backend().word() : "-");
     network.pods().all().forEach(range -> arguments.add(range.toString()));
     return queries
         .run(node, "checks/pods/inspect", arguments, DEADLINE)
-        .map(KeyedLines::parse)
-        .filter(lines -> lines.containsKey("end"))
-        .map(lines ->
+        .filter(output -> output.contains("end ok\n"))
+        .map(HostReport::parse)
+        .map(report ->
             new NodeInspection(
                 node,
                 facts.kubeNode(spec, node).orElseThrow(),
-                facts.host(node.name()).orElseThrow().machine().clockAhead(),
-                lines,
-                lines.getOrDefault("pod", List.of()).stream()
-                    .flatMap(line -> Sandbox.parse(line).stream())
-                    .toList()));
+                facts.host(node.name()).orElseThrow(),
+                report,
+                report.all("pod").stream().flatMap(line -> Sandbox.parse(line).stream()).toList()));
   }
 
   String name() {
@@ -80,7 +82,7 @@ record NodeInspection(
   }
 
   List<String> all(String key) {
-    return lines.getOrDefault(key, List.of());
+    return report.all(key);
   }
 
   /** Zero if it was not reported. */
@@ -94,7 +96,7 @@ record NodeInspection(
 
   /** When the newest running pod got its network. */
   Instant lastStart() {
-    return Instant.ofEpochSecond(number("last-start")).minus(clockAhead);
+    return Instant.ofEpochSecond(number("last-start")).minus(host.machine().clockAhead());
   }
 
   /** The latest of kube-proxy's timestamps whose name and labels start with {@code metric}. */
@@ -103,7 +105,9 @@ record NodeInspection(
         .filter(line -> line.startsWith(metric))
         .map(line -> line.replaceFirst(".* ", ""))
         .filter(value -> value.matches("[1-9]\\d*([.]\\d+)?(e[+]09)?"))
-        .map(value -> Instant.ofEpochSecond((long) Double.parseDouble(value)).minus(clockAhead))
+        .map(value ->
+            Instant.ofEpochSecond((long) Double.parseDouble(value))
+                .minus(host.machine().clockAhead()))
         .max(Comparator.naturalOrder());
   }
 }

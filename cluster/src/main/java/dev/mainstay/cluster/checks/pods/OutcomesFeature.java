@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.checks.pods;
 
-import dev.mainstay.cluster.checks.cluster.NodeRegistration;
+import dev.mainstay.cluster.health.NodeRegistration;
 import dev.mainstay.cluster.network.dns.RestartDns;
 import dev.mainstay.cluster.nodes.lifecycle.NodeLifecycle;
 import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
@@ -18,7 +18,6 @@ import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.NodeScript;
-import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.NodeName;
@@ -70,7 +69,7 @@ public final class OutcomesFeature implements Feature {
   @Override
   public void observe(Observation observation) throws InterruptedException {
     CheckOutcomes check = check(observation.hosts(), observation.input().cluster());
-    List<NodeInspection> nodes = check.inspect(observation::warn);
+    List<NodeInspection> nodes = check.inspect(false, observation::warn);
     observation.record(
         new Found(
             nodes,
@@ -147,8 +146,7 @@ public final class OutcomesFeature implements Feature {
                       node,
                       "releasing pod addresses",
                       "checks/pods/release-addresses",
-                      List.of(),
-                      StepContext.HOST_DEADLINE)));
+                      List.of())));
     }
   }
 

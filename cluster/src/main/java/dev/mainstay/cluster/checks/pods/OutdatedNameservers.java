@@ -2,7 +2,8 @@ package dev.mainstay.cluster.checks.pods;
 
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.KubeClient;
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.facts.ResolvConf;
+import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.model.Address;
@@ -53,7 +54,9 @@ final class OutdatedNameservers {
   }
 
   private static Optional<Problem> compare(Queries queries, NodeInspection node, Sandbox pod) {
-    List<Address> current = Sandbox.addresses(node.all("nameserver"));
+    List<Address> current =
+        Sandbox.addresses(
+            new ResolvConf("", node.report().text("resolv.conf").orElse("")).nameservers());
     // A new pod would exit without a nameserver, or with one on loopback.
     if (current.isEmpty()
         || current.stream().anyMatch(address -> address.value().matches("127[.].*|::1"))

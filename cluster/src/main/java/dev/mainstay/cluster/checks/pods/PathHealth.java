@@ -2,10 +2,10 @@ package dev.mainstay.cluster.checks.pods;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.checks.pods.PodPaths.PodPath;
 import dev.mainstay.cluster.checks.pods.PodPaths.Target;
-import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.facts.TunnelState;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.observe.PodEncryption;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.Queries;

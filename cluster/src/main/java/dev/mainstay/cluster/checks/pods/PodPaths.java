@@ -18,7 +18,11 @@ import java.util.stream.Stream;
  * <p>Each node tests the next few nodes that have pods, so the work grows linearly and each such
  * node is also a target. A node without a suitable pod sends from its host.
  */
-final class PodPaths {
+record PodPaths(
+    ClusterState cluster,
+    List<NodeInspection> nodes,
+    Restrictions restrictions,
+    boolean isThorough) {
   private static final int PEERS = 4;
   private static final int ATTEMPTS = 3;
 
@@ -36,22 +40,6 @@ final class PodPaths {
    */
   record PodPath(
       NodeSpec from, Target target, NodeSpec to, List<Probe> probes, boolean isRestricted) {}
-
-  private final ClusterState cluster;
-  private final List<NodeInspection> nodes;
-  private final Restrictions restrictions;
-  private final int attempts;
-
-  PodPaths(
-      ClusterState cluster,
-      List<NodeInspection> nodes,
-      Restrictions restrictions,
-      boolean isThorough) {
-    this.cluster = cluster;
-    this.nodes = nodes;
-    this.restrictions = restrictions;
-    this.attempts = isThorough ? ATTEMPTS : 1;
-  }
 
   /** The paths that start at the node with this index. */
   List<PodPath> from(int index) {
@@ -71,7 +59,7 @@ final class PodPaths {
             false));
     // The owner of an unmanaged DNS server may run it in any namespace, or not at all.
     boolean mayBeIntended = !network.dns().managed() || restrictions.applyTo("kube-system");
-    Sandbox.addresses(node.all("cluster-dns")).stream()
+    Sandbox.addresses(node.host().runtime().setup().clusterDns()).stream()
         .findFirst()
         .ifPresent(server ->
             paths.add(
@@ -113,7 +101,7 @@ final class PodPaths {
     return pods(peer, restricted)
         .flatMap(pod -> pod.addresses().stream())
         .filter(address -> address.isIpv6() == ipv6)
-        .limit(attempts)
+        .limit(attempts())
         .flatMap(address ->
             sources(node, address).stream()
                 .map(pid -> new Probe(pid, Probe.Kind.REACH, address, "")))
@@ -124,7 +112,7 @@ final class PodPaths {
   private List<Probe> repeated(
       NodeInspection node, Address target, Function<Integer, Probe> probe) {
     return sources(node, target).stream()
-        .flatMap(pid -> Collections.nCopies(2 * attempts - 1, probe.apply(pid)).stream())
+        .flatMap(pid -> Collections.nCopies(2 * attempts() - 1, probe.apply(pid)).stream())
         .toList();
   }
 
@@ -134,7 +122,7 @@ final class PodPaths {
             .filter(
                 pod -> pod.addresses().stream().anyMatch(own -> own.isIpv6() == target.isIpv6()))
             .map(Sandbox::pid)
-            .limit(attempts)
+            .limit(attempts())
             .toList();
     return pids.isEmpty() ? List.of(Probe.HOST) : pids;
   }
@@ -142,5 +130,9 @@ final class PodPaths {
   private Stream<Sandbox> pods(NodeInspection node, boolean restricted) {
     return node.pods().stream()
         .filter(pod -> pod.isPlain() && restrictions.applyTo(pod.namespace()) == restricted);
+  }
+
+  private int attempts() {
+    return isThorough ? ATTEMPTS : 1;
   }
 }

@@ -109,7 +109,7 @@ record PodStarts(KubeClient api, ApiClock clock) {
                     OutcomeError.PODS_NOT_SCHEDULED,
                     "kube-scheduler",
                     "has not tried to schedule the pod %s for more than a minute"
-                        .formatted(name(pod)),
+                        .formatted(Fields.qualifiedName(pod)),
                     Message.of("Look for errors with %s.", mainstay("logs kube-scheduler")))));
     return problems;
   }
@@ -132,7 +132,7 @@ record PodStarts(KubeClient api, ApiClock clock) {
                 OutcomeError.PODS_NOT_STARTING,
                 node.name(),
                 "cannot start pods, such as %s: %s"
-                    .formatted(name(pod), ClusterMessages.quote(why)),
+                    .formatted(Fields.qualifiedName(pod), ClusterMessages.quote(why)),
                 Message.of(
                     "Run %s, which restores Mainstay's binaries, images and files. If the error"
                         + " remains, fix what it names on the host, or run %s.",
@@ -172,15 +172,11 @@ record PodStarts(KubeClient api, ApiClock clock) {
   }
 
   private static ApiRequest warnings(JsonNode pod) {
-    return ApiRequest.get("/api/v1/namespaces/" + text(pod, "/metadata/namespace") + "/events")
+    return ApiRequest.get("/api/v1/namespaces/" + Fields.namespace(pod) + "/events")
         .with(
             "fieldSelector",
             "type=Warning,reason!=DNSConfigForming,involvedObject.uid="
                 + text(pod, "/metadata/uid"));
-  }
-
-  private static String name(JsonNode pod) {
-    return text(pod, "/metadata/namespace") + "/" + text(pod, "/metadata/name");
   }
 
   private static boolean hasNone(JsonNode pod, String... fields) {

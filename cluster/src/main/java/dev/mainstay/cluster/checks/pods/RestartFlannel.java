@@ -28,14 +28,7 @@ record RestartFlannel(NodeSpec node, long peers) implements RunnableAction {
     if (damage(context).isEmpty()) {
       return false;
     }
-    context
-        .remote()
-        .run(
-            node,
-            "restarting flannel",
-            "checks/pods/restart-flannel",
-            List.of(),
-            StepContext.HOST_DEADLINE);
+    context.runOn(node, "restarting flannel", "checks/pods/restart-flannel", List.of());
     return context
         .remote()
         .waitUpTo(TIMEOUT)
@@ -61,8 +54,8 @@ record RestartFlannel(NodeSpec node, long peers) implements RunnableAction {
             context.observe().ask(context.controlPlane().readyMaster()));
     return facts
         .kubeNode(context.spec(), node)
-        .flatMap(
-            _ -> NodeInspection.query(new Queries(context.remote()), context.spec(), facts, node))
+        .flatMap(_ ->
+            NodeInspection.query(new Queries(context.remote()), context.spec(), facts, node, false))
         .map(seen -> new NodeDefects(seen, peers).flannelDamage())
         .orElse(Optional.of("the node cannot be inspected"));
   }

@@ -28,7 +28,7 @@ public record Restrictions(Set<String> namespaces) {
         : new Restrictions(
             lists.stream()
                 .flatMap(Fields::items)
-                .map(policy -> Fields.text(policy, "/metadata/namespace"))
+                .map(Fields::namespace)
                 .collect(Collectors.toSet()));
   }
 
@@ -48,7 +48,7 @@ public record Restrictions(Set<String> namespaces) {
                         String.join(
                             "/",
                             "/apis",
-                            Fields.text(group, "/metadata/name"),
+                            Fields.name(group),
                             Fields.text(group, "/versions/0/version"),
                             resource)))
             .map(ApiRequest::listMetadata)

@@ -6,7 +6,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.model.Message;
@@ -131,7 +131,7 @@ record SystemPods(KubeClient api, Queries queries, ClusterState cluster, ApiCloc
                 "Undo any recent edit of the workload, its ConfigMap or its ClusterRole. If an"
                     + " image is missing, run %s. Then restart the pod with `kubectl -n %s delete"
                     + " pod %s`.",
-                mainstay("apply"), workload.namespace(), text(pod, "/metadata/name"))));
+                mainstay("apply"), workload.namespace(), Fields.name(pod))));
   }
 
   /** A node that is not Ready would be the more likely cause. */

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.etcd.bucket;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleUpdates;
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;

@@ -60,8 +60,7 @@ public record DefragmentEtcd(Hosts hosts, Clock clock) {
     List<NodeSpec> members =
         view.healthy().stream()
             .sorted(
-                Comparator.comparing(
-                    master -> view.status(master).map(EtcdFacts.Status::leads).orElse(false)))
+                Comparator.comparing(master -> view.statusMatches(master, EtcdFacts.Status::leads)))
             .toList();
     if (members.isEmpty() || (view.voters() > 2 && members.size() - 1 < view.quorum())) {
       throw new Failure.Refused(
@@ -93,8 +92,7 @@ public record DefragmentEtcd(Hosts hosts, Clock clock) {
               List.of(),
               Duration.ofHours(2)));
     }
-    if (members.stream()
-        .anyMatch(member -> view.status(member).map(EtcdFacts.Status::full).orElse(false))) {
+    if (members.stream().anyMatch(member -> view.statusMatches(member, EtcdFacts.Status::full))) {
       append(
           steps,
           "etcd/disarm",

@@ -2,13 +2,13 @@ package dev.mainstay.cluster.etcd.members;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.DiskUsage;
-import dev.mainstay.cluster.hosts.EtcdCrash;
-import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.hosts.UnreachedPeers;
+import dev.mainstay.cluster.facts.DiskUsage;
+import dev.mainstay.cluster.facts.EtcdCrash;
+import dev.mainstay.cluster.facts.Stage;
+import dev.mainstay.cluster.facts.UnreachedPeers;
 import dev.mainstay.cluster.observe.EtcdctlJson;
-import dev.mainstay.cluster.remote.GoJson;
 import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import java.math.BigInteger;

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.etcd.members;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -15,7 +15,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -47,9 +49,7 @@ public record EtcdView(
 
   /** Those whose etcd takes part in a quorum, in the file's order. */
   public List<NodeSpec> healthy() {
-    return reachable().stream()
-        .filter(master -> of(master).map(EtcdFacts::healthy).orElse(false))
-        .toList();
+    return reachable().stream().filter(master -> hostMatches(master, EtcdFacts::healthy)).toList();
   }
 
   /**
@@ -93,11 +93,9 @@ public record EtcdView(
         Comparator.comparing(master -> status(master).map(EtcdFacts.Status::leads).orElse(true)));
     if (sources.isEmpty()) {
       reachable().stream()
-          .filter(master -> status(master).map(one -> !one.learner()).orElse(false))
+          .filter(master -> statusMatches(master, one -> !one.learner()))
           .sorted(
-              Comparator.comparingLong((NodeSpec master) ->
-                      of(master).flatMap(one -> one.status()).map(s -> s.revision()).orElse(0L))
-                  .reversed())
+              Comparator.comparingLong((NodeSpec master) -> revision(master).orElse(0)).reversed())
           .forEach(sources::add);
     }
     return sources;
@@ -105,6 +103,16 @@ public record EtcdView(
 
   public Optional<EtcdFacts.Status> status(NodeSpec master) {
     return of(master).flatMap(EtcdFacts::status);
+  }
+
+  /** Whether {@code master} was inspected and meets {@code condition}. */
+  public boolean hostMatches(NodeSpec master, Predicate<EtcdFacts> condition) {
+    return of(master).filter(condition).isPresent();
+  }
+
+  /** Whether the member of {@code master} responded and meets {@code condition}. */
+  public boolean statusMatches(NodeSpec master, Predicate<EtcdFacts.Status> condition) {
+    return status(master).filter(condition).isPresent();
   }
 
   /** The furthest revision that anybody is known to have; 0 where nothing is known. */
@@ -166,5 +174,10 @@ public record EtcdView(
    */
   public Optional<EtcdFacts.Restoring> restore(NodeSpec master) {
     return of(master).flatMap(EtcdFacts::restore);
+  }
+
+  /** The revision of a master's data; empty if it is unknown. */
+  public OptionalLong revision(NodeSpec master) {
+    return of(master).map(EtcdFacts::revision).orElse(OptionalLong.empty());
   }
 }

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.etcd.members;
 
-import dev.mainstay.cluster.hosts.UnreachedPeers;
+import dev.mainstay.cluster.facts.UnreachedPeers;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.NodeName;

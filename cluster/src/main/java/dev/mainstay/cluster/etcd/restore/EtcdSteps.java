@@ -18,7 +18,9 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.Output;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +46,12 @@ record EtcdSteps(
   private static final Duration CLEANING = Duration.ofMinutes(13);
   private static final Duration ANSWER = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(250);
+
+  /** For a recovery or a rollback, which restores no snapshot. */
+  static EtcdSteps withoutSnapshot(ClusterSpec spec, Hosts hosts, Clock clock, StopSignal stop) {
+    return new EtcdSteps(
+        spec, new RemoteScripts(hosts, stop), new Observe(hosts, clock), Snapshot.NONE, _ -> {});
+  }
 
   /**
    * These steps, guarded until the first that disrupts anything. From there to stand still is worse

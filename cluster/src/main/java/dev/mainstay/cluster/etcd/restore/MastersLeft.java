@@ -5,7 +5,7 @@ import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.etcd.members.EtcdFacts;
 import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;

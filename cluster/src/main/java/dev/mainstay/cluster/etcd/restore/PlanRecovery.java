@@ -3,7 +3,7 @@ package dev.mainstay.cluster.etcd.restore;
 import dev.mainstay.cluster.etcd.members.EtcdFacts;
 import dev.mainstay.cluster.etcd.members.EtcdFacts.Restoring;
 import dev.mainstay.cluster.etcd.members.EtcdView;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
@@ -126,9 +126,7 @@ final class PlanRecovery {
         view.reachable().stream()
             .filter(master -> !master.equals(survivor) && !rebuilt.contains(master))
             .filter(master ->
-                view.of(master)
-                    .map(one -> one.hasData() || one.stage() != Stage.EMPTY)
-                    .orElse(false))
+                view.hostMatches(master, one -> one.hasData() || one.stage() != Stage.EMPTY))
             .toList();
     List<NodeSpec> givenUp =
         spec.masters().stream()
@@ -137,7 +135,7 @@ final class PlanRecovery {
             .toList();
     return new Planned(
         survivor,
-        view.of(survivor).map(one -> one.revision().orElse(0)).orElse(0L),
+        view.revision(survivor).orElse(0),
         others,
         givenUp,
         view.status(survivor).isEmpty(),
@@ -308,7 +306,7 @@ final class PlanRecovery {
   /** The masters that have data and are not given up, in the file's order. */
   private List<NodeSpec> survivors() {
     return view.reachable().stream()
-        .filter(master -> view.of(master).map(EtcdFacts::hasData).orElse(false))
+        .filter(master -> view.hostMatches(master, EtcdFacts::hasData))
         .filter(master -> !lost.contains(master.name()))
         .toList();
   }
@@ -316,8 +314,7 @@ final class PlanRecovery {
   private NodeSpec newest(List<NodeSpec> survivors) {
     return survivors.stream()
         .max(
-            Comparator.comparingLong((NodeSpec master) ->
-                    view.of(master).map(one -> one.revision().orElse(-1)).orElse(-1L))
+            Comparator.comparingLong((NodeSpec master) -> view.revision(master).orElse(-1))
                 .thenComparingLong(
                     master -> view.status(master).map(EtcdFacts.Status::applied).orElse(0L))
                 .thenComparingInt(master -> -survivors.indexOf(master)))

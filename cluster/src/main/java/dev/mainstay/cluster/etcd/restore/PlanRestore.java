@@ -6,8 +6,8 @@ import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.etcd.members.EtcdFacts;
 import dev.mainstay.cluster.etcd.members.EtcdFacts.Restoring;
 import dev.mainstay.cluster.etcd.members.EtcdView;
-import dev.mainstay.cluster.hosts.ClusterIds;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
@@ -371,8 +371,7 @@ public final class PlanRestore {
 
   /** Whether a master that was started on new data does what it should: it only was not noted. */
   private boolean serves(NodeSpec master, Restoring restore) {
-    return restore.step() == Restoring.Step.STARTED
-        && view.of(master).map(EtcdFacts::healthy).orElse(false);
+    return restore.step() == Restoring.Step.STARTED && view.hostMatches(master, EtcdFacts::healthy);
   }
 
   private boolean allServe(List<NodeSpec> masters) {
@@ -391,8 +390,7 @@ public final class PlanRestore {
     for (NodeSpec master : masters) {
       if (!part.contains(master) && !allServe) {
         boolean othersWentOn = !view.healthy().isEmpty();
-        String names =
-            part.stream().map(one -> one.name().value()).collect(Collectors.joining(", "));
+        String names = RecoveryGuard.names(part);
         boolean started =
             part.stream()
                 .anyMatch(one ->

@@ -2,19 +2,14 @@ package dev.mainstay.cluster.etcd.restore;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.etcd.Snapshot;
 import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.remote.Scripts;
-import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.RunListener;
-import dev.mainstay.engine.Step;
-import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -27,7 +22,7 @@ import dev.mainstay.ssh.RemoteCommand;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** Recovers etcd from a surviving master after too many masters are lost to form a quorum. */
@@ -163,13 +158,12 @@ public record RecoverEtcd(Hosts hosts, Clock clock) {
         "etcd has %d members and needs %d for a quorum. Too few members are left, so only a recovery can restore the quorum."
             .formatted(view.voters(), view.quorum()));
     for (NodeSpec master : view.reachable()) {
+      OptionalLong revision = view.revision(master);
       text.add(
           "%s has data up to revision %s%s%s."
               .formatted(
                   master.name(),
-                  view.of(master).map(one -> one.revision()).orElseThrow().isPresent()
-                      ? String.valueOf(view.of(master).get().revision().getAsLong())
-                      : "(unknown)",
+                  revision.isPresent() ? String.valueOf(revision.getAsLong()) : "(unknown)",
                   view.status(master)
                       .map(one -> " and Raft log entry %d".formatted(one.applied()))
                       .orElse(", and its etcd does not respond"),
@@ -190,17 +184,7 @@ public record RecoverEtcd(Hosts hosts, Clock clock) {
     return text;
   }
 
-  /** Carries it out; one result a step. */
-  public Map<Step<Action>, StepResult> run(
-      Recovery recovery, List<RunListener<Action>> listeners, StopSignal stop)
-      throws InterruptedException {
-    EtcdSteps steps =
-        new EtcdSteps(
-            recovery.spec(),
-            new RemoteScripts(hosts, stop),
-            new Observe(hosts, clock),
-            Snapshot.NONE,
-            _ -> {});
-    return new Apply<>(steps.guardedBy(stop), listeners, stop).run(recovery.plan());
+  public StepRunner<Action> runner(Recovery recovery, StopSignal stop) {
+    return EtcdSteps.withoutSnapshot(recovery.spec(), hosts, clock, stop).guardedBy(stop);
   }
 }

@@ -19,22 +19,15 @@ import java.util.stream.Stream;
  * Refuses an etcd recovery while a quorum exists or could exist, or when data newer than that of
  * the survivors could be lost. Its methods throw {@link Failure.Refused} in those cases and change
  * nothing.
+ *
+ * @param lost masters that the user gives up although they can be reached
+ * @param answering workers through whose local proxy a ready API responds
  */
-final class RecoveryGuard {
-  private final EtcdView view;
-  private final Set<NodeName> lost;
-  private final List<NodeSpec> answering;
+record RecoveryGuard(EtcdView view, Set<NodeName> lost, List<NodeSpec> answering) {
 
-  /**
-   * Prepares it.
-   *
-   * @param lost masters that the user gives up although they can be reached
-   * @param answering workers through whose local proxy a ready API answers
-   */
-  RecoveryGuard(EtcdView view, Set<NodeName> lost, List<NodeSpec> answering) {
-    this.view = view;
-    this.lost = Set.copyOf(lost);
-    this.answering = List.copyOf(answering);
+  RecoveryGuard {
+    lost = Set.copyOf(lost);
+    answering = List.copyOf(answering);
   }
 
   /** A master that answers but cannot be observed may have the newest data. */
@@ -158,9 +151,7 @@ final class RecoveryGuard {
   /** Which of several survivors has the newest data must be known, not guessed. */
   void refuseUnknown(List<NodeSpec> survivors) {
     List<NodeSpec> unknown =
-        survivors.stream()
-            .filter(master -> view.of(master).map(one -> one.revision().isEmpty()).orElse(true))
-            .toList();
+        survivors.stream().filter(master -> view.revision(master).isEmpty()).toList();
     if (survivors.size() > 1 && !unknown.isEmpty()) {
       throw new Failure.Refused(
           EtcdError.SURVIVOR_DATA_UNKNOWN,

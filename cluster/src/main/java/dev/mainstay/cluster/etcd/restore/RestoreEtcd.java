@@ -202,26 +202,21 @@ public record RestoreEtcd(Hosts hosts, Clock clock) {
     Map<Step<Action>, StepResult> results =
         new Apply<>(steps.guardedBy(stop), listeners, stop).run(restore.plan());
     warnings.stream().map(Message::from).forEach(told);
-    if (!restore.goesOn() && !hasStarted(results) && hasDisrupted(results)) {
+    // Data that was only prepared must be removed too, because it takes disk space.
+    boolean hasBegun =
+        hasRun(results, EtcdAction.Prepare.class) || hasRun(results, EtcdAction.Stop.class);
+    if (!restore.goesOn() && hasBegun && !hasRun(results, EtcdAction.Start.class)) {
       undo(restore.spec(), stop, told);
     }
     return results;
   }
 
-  private static boolean hasStarted(Map<Step<Action>, StepResult> results) {
+  private static boolean hasRun(
+      Map<Step<Action>, StepResult> results, Class<? extends EtcdAction> type) {
     return results.entrySet().stream()
         .anyMatch(one ->
-            one.getKey().action() instanceof EtcdAction.Start
+            type.isInstance(one.getKey().action())
                 && one.getValue().outcome() != StepResult.Outcome.SKIPPED);
-  }
-
-  /** Whether anything was begun that has to be undone; also what was only prepared takes room. */
-  private static boolean hasDisrupted(Map<Step<Action>, StepResult> results) {
-    return results.entrySet().stream()
-        .filter(one ->
-            one.getKey().action() instanceof EtcdAction.Prepare
-                || one.getKey().action() instanceof EtcdAction.Stop)
-        .anyMatch(one -> one.getValue().outcome() != StepResult.Outcome.SKIPPED);
   }
 
   /**
@@ -231,17 +226,16 @@ public record RestoreEtcd(Hosts hosts, Clock clock) {
   private void undo(ClusterSpec spec, StopSignal stop, Consumer<Message> told)
       throws InterruptedException {
     try {
-      Optional<Failure> lost = stop.guardSays();
-      if (lost.isPresent()) {
-        throw lost.get();
-      }
+      Failure.throwIfPresent(stop.guardSays());
+      StopSignal fresh = new StopSignal();
       UndoEtcd undoing = new UndoEtcd(hosts, clock);
       UndoEtcd.Undo undo = undoing.plan(spec, Set.of());
       List<Message> failed = new ArrayList<>();
       undo.unreachable().forEach(host -> failed.add(host.report()));
-      undoing.run(undo, List.of(), new StopSignal()).values().stream()
-          .filter(result -> !result.isDone())
-          .forEach(result -> failed.add(result.report()));
+      new Apply<>(undoing.runner(undo, fresh), List.of(), fresh)
+          .run(undo.plan()).values().stream()
+              .filter(result -> !result.isDone())
+              .forEach(result -> failed.add(result.report()));
       if (failed.isEmpty()) {
         told.accept(
             Message.of("the restore was rolled back: every master runs on its previous data"));

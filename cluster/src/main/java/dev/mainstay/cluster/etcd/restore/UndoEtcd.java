@@ -2,23 +2,18 @@ package dev.mainstay.cluster.etcd.restore;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.etcd.Snapshot;
 import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.etcd.members.EtcdFacts.Restoring;
 import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
-import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.Step;
-import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -30,7 +25,6 @@ import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -139,16 +133,7 @@ public record UndoEtcd(Hosts hosts, Clock clock) {
     return view.restore(master).map(one -> one.id().equals(restore.id())).orElse(false);
   }
 
-  /** Carries it out; one result a step. */
-  public Map<Step<Action>, StepResult> run(
-      Undo undo, List<RunListener<Action>> listeners, StopSignal stop) throws InterruptedException {
-    EtcdSteps steps =
-        new EtcdSteps(
-            undo.spec(),
-            new RemoteScripts(hosts, stop),
-            new Observe(hosts, clock),
-            Snapshot.NONE,
-            _ -> {});
-    return new Apply<>(steps, listeners, stop).run(undo.plan());
+  public StepRunner<Action> runner(Undo undo, StopSignal stop) {
+    return EtcdSteps.withoutSnapshot(undo.spec(), hosts, clock, stop);
   }
 }

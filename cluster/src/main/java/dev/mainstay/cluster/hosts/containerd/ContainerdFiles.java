@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.hosts.containerd;
 
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.hosts.containerd;
 
-import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.facts.HostPaths;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ComponentSettings.ContainerdSettings;
 import dev.mainstay.model.RegistrySpec;

@@ -3,13 +3,12 @@ package dev.mainstay.cluster.hosts.delivery;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.tools.ControllerProgram;
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.steps.NodeScript;
-import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.AddonSpec;
@@ -26,18 +25,7 @@ import java.util.TreeSet;
  * Decides which artifacts of add-ons a host needs, and which of its images no add-on needs any
  * more.
  */
-public final class AddonArtifacts {
-  private final ClusterSpec spec;
-  private final ClusterFacts facts;
-  private final Bundle bundle;
-  private final boolean hasSchedulableNode;
-
-  public AddonArtifacts(ClusterSpec spec, ClusterFacts facts, Bundle bundle) {
-    this.spec = spec;
-    this.facts = facts;
-    this.bundle = bundle;
-    this.hasSchedulableNode = spec.nodes().stream().anyMatch(NodeSpec::isSchedulable);
-  }
+public record AddonArtifacts(ClusterSpec spec, ClusterFacts facts, Bundle bundle) {
 
   /**
    * The images of Deployments are assigned to workers. A master gets them if it may run such pods.
@@ -54,7 +42,7 @@ public final class AddonArtifacts {
   private boolean runsWorkloads(NodeSpec master) {
     // The built-in add-ons tolerate the masters' taint if no node is schedulable.
     if (master.isSchedulable()
-        || !hasSchedulableNode
+        || spec.nodes().stream().noneMatch(NodeSpec::isSchedulable)
         || IngressSpec.of(spec).isServedBy(master, spec.nodes())
         || spec.addons().stream().anyMatch(AddonArtifacts::mayTolerate)) {
       return true;
@@ -94,10 +82,6 @@ public final class AddonArtifacts {
             Disruption.NONE,
             after,
             new NodeScript(
-                node,
-                "unpinning images",
-                "hosts/delivery/unpin-images",
-                List.copyOf(obsolete),
-                StepContext.HOST_DEADLINE)));
+                node, "unpinning images", "hosts/delivery/unpin-images", List.copyOf(obsolete))));
   }
 }

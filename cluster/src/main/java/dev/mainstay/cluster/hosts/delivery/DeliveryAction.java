@@ -32,16 +32,7 @@ public sealed interface DeliveryAction extends RunnableAction {
       int hosts,
       Map<String, NodeSpec> relayed,
       boolean mayDeferImages)
-      implements DeliveryAction {
-    public Deliver(
-        NodeSpec node,
-        List<Artifact> artifacts,
-        boolean binariesWait,
-        int hosts,
-        Map<String, NodeSpec> relayed) {
-      this(node, artifacts, binariesWait, hosts, relayed, false);
-    }
-  }
+      implements DeliveryAction {}
 
   /**
    * Sends and imports images that a master's static pods need, and lets the kubelet start them.
@@ -68,10 +59,12 @@ public sealed interface DeliveryAction extends RunnableAction {
               .run(deliver, progress);
       case DeliverDirectly(NodeSpec node, List<Artifact> artifacts, boolean binariesWait) ->
           delivery(context, context.bundle())
-              .run(new Deliver(node, artifacts, binariesWait, 1, Map.of()), progress);
+              .run(new Deliver(node, artifacts, binariesWait, 1, Map.of(), false), progress);
       case RestoreImages restore -> restoreImages(context, restore, progress);
       case ImportImages(NodeSpec node, List<Artifact> images) ->
-          importImages(context, node, images);
+          context
+              .shared(ImageImport.class, () -> new ImageImport(context.bundle(), context.remote()))
+              .run(node, images);
     }
     return true;
   }
@@ -87,7 +80,7 @@ public sealed interface DeliveryAction extends RunnableAction {
     NodeSpec node = restore.node();
     for (Map.Entry<Bundle, List<Artifact>> source : restore.images().entrySet()) {
       delivery(context, source.getKey())
-          .run(new Deliver(node, source.getValue(), true, 1, Map.of()), progress);
+          .run(new Deliver(node, source.getValue(), true, 1, Map.of(), false), progress);
       new ImageImport(source.getKey(), remote).run(node, source.getValue());
     }
     progress.at("waiting for the static pods");
@@ -97,12 +90,5 @@ public sealed interface DeliveryAction extends RunnableAction {
         "hosts/delivery/start-static-pods",
         List.of(),
         StepContext.HOST_DEADLINE);
-  }
-
-  private static void importImages(StepContext context, NodeSpec node, List<Artifact> images)
-      throws InterruptedException {
-    context
-        .shared(ImageImport.class, () -> new ImageImport(context.bundle(), context.remote()))
-        .run(node, images);
   }
 }

@@ -6,7 +6,7 @@ import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.ArtifactMirror;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.tools.ControllerProgram;
-import dev.mainstay.cluster.hosts.ProvisionError;
+import dev.mainstay.cluster.facts.ProvisionError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.model.DeliverySpec;

@@ -1,16 +1,16 @@
 package dev.mainstay.cluster.hosts.files;
 
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.HostService;
-import dev.mainstay.cluster.hosts.HostsBlock;
-import dev.mainstay.cluster.hosts.HostsFile;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.HostService;
+import dev.mainstay.cluster.facts.HostsBlock;
+import dev.mainstay.cluster.facts.HostsFile;
 import dev.mainstay.cluster.hosts.containerd.ContainerdFiles;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
-import dev.mainstay.cluster.network.proxy.MasterWatch;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
-import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.proxy.MasterWatch;
+import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;

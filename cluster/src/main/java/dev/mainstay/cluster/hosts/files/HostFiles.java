@@ -1,19 +1,19 @@
 package dev.mainstay.cluster.hosts.files;
 
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.health.cloud.CloudNodes;
 import dev.mainstay.cluster.hosts.containerd.ContainerdFiles;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.kubeadm.CoreDnsPatch;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.kubeadm.PodPatch;
 import dev.mainstay.cluster.kubeadm.StaticPod;
-import dev.mainstay.cluster.network.proxy.MasterWatch;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
-import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
-import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
 import dev.mainstay.cluster.pipeline.NodeFiles;
+import dev.mainstay.cluster.proxy.MasterWatch;
+import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterSpec;
@@ -69,14 +69,7 @@ public final class HostFiles {
       ProxyConfig.Mode mode,
       NodeFiles features) {
     List<HostFile> files = new ArrayList<>(features.of(node, facts));
-    files.add(
-        new NodeIdentity(
-                clusterId,
-                spec.name().value(),
-                node.name().value(),
-                node.role().word(),
-                facts.machine().machineId())
-            .file());
+    files.add(identity(spec, node, facts, clusterId));
     files.add(ProxyConfig.render(spec, node, mode, ProxyTimeouts.of(facts.network().roundTrips())));
     Optional<HostFile> nameservers =
         facts
@@ -139,6 +132,18 @@ public final class HostFiles {
     }
     files.sort((a, b) -> a.path().compareTo(b.path()));
     return List.copyOf(files);
+  }
+
+  /** The file that says which node of which cluster {@code host} is. */
+  public static HostFile identity(
+      ClusterSpec spec, NodeSpec node, HostFacts host, String clusterId) {
+    return new NodeIdentity(
+            clusterId,
+            spec.name().value(),
+            node.name().value(),
+            node.role().word(),
+            host.machine().machineId())
+        .file();
   }
 
   private static void addMasterFiles(

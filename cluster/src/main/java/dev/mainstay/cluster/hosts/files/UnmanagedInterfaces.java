@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.hosts.files;
 
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.NetworkSpec;
 import java.util.ArrayList;

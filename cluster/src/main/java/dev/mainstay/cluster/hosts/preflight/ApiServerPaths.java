@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.hosts.preflight;
 
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostProblems;
-import dev.mainstay.cluster.hosts.ProvisionError;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostProblems;
+import dev.mainstay.cluster.facts.ProvisionError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.HostVolume;
 import dev.mainstay.model.components.ApiServerFlags;

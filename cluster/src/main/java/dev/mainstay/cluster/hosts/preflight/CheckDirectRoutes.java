@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.hosts.preflight;
 
-import dev.mainstay.cluster.hosts.ProvisionError;
+import dev.mainstay.cluster.facts.ProvisionError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.FanOut;

@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.hosts.preflight;
 
-import dev.mainstay.cluster.checks.cluster.NodeFaults;
-import dev.mainstay.cluster.hosts.PathLimit;
-import dev.mainstay.cluster.hosts.ProvisionError;
+import dev.mainstay.cluster.facts.PathLimit;
+import dev.mainstay.cluster.facts.ProvisionError;
+import dev.mainstay.cluster.health.NodeFaults;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.FanOut;

@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.hosts.preflight;
 
-import dev.mainstay.cluster.hosts.Bindings;
-import dev.mainstay.cluster.hosts.HostService;
-import dev.mainstay.cluster.hosts.ProvisionError;
-import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.facts.Bindings;
+import dev.mainstay.cluster.facts.HostService;
+import dev.mainstay.cluster.facts.ProvisionError;
+import dev.mainstay.cluster.facts.TunnelState;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.PodEncryption;
 import dev.mainstay.cluster.remote.Scripts;

@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.hosts.preflight;
 
-import dev.mainstay.cluster.hosts.Bindings;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostProblems;
-import dev.mainstay.cluster.hosts.ProvisionError;
+import dev.mainstay.cluster.facts.Bindings;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostProblems;
+import dev.mainstay.cluster.facts.ProvisionError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Networks;
 import dev.mainstay.model.NodeSpec;

@@ -2,10 +2,10 @@ package dev.mainstay.cluster.hosts.preflight;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostProblems;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.ProvisionError;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostProblems;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.ProvisionError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;

@@ -1,13 +1,13 @@
 package dev.mainstay.cluster.hosts.preflight;
 
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostProblems;
-import dev.mainstay.cluster.hosts.HostSettings;
-import dev.mainstay.cluster.hosts.ProvisionError;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostProblems;
+import dev.mainstay.cluster.facts.HostSettings;
+import dev.mainstay.cluster.facts.ProvisionError;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.hosts.containerd.RuntimeBinaries;
-import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.IngressSpec;

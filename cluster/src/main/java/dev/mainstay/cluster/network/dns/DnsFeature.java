@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.network.dns;
 
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
-import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.network.NetworkError;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.pipeline.ClusterState;

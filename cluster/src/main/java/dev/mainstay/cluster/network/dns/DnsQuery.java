@@ -3,7 +3,6 @@ package dev.mainstay.cluster.network.dns;
 import dev.mainstay.model.Address;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -20,11 +19,13 @@ public final class DnsQuery {
   private DnsQuery() {}
 
   /**
-   * The query for the IPv4 addresses of {@code name}, in base64. It also succeeds if the name has
-   * only others.
+   * The query for the IPv4 addresses of {@code name}, as escapes for printf. It also succeeds if
+   * the name has only others.
    */
   public static String forward(String name) {
-    return Base64.getEncoder().encodeToString(query(List.of(name.split("\\.", -1)), ROOT_A_IN));
+    return HexFormat.of()
+        .withPrefix("\\x")
+        .formatHex(query(List.of(name.split("\\.", -1)), ROOT_A_IN));
   }
 
   /**

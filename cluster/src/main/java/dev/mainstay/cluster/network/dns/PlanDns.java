@@ -4,8 +4,8 @@ import static dev.mainstay.cluster.pipeline.Milestone.API_CONFIGURED;
 import static dev.mainstay.cluster.pipeline.Milestone.NETWORK_APPLIED;
 import static dev.mainstay.cluster.pipeline.Milestone.SECOND_NODE_JOINED;
 
-import dev.mainstay.cluster.checks.cluster.MissingNetwork;
-import dev.mainstay.cluster.checks.cluster.NodeStartup;
+import dev.mainstay.cluster.health.MissingNetwork;
+import dev.mainstay.cluster.health.NodeStartup;
 import dev.mainstay.cluster.nodes.lifecycle.NodeLifecycle;
 import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.objects.PlanObjects;

@@ -10,14 +10,8 @@ import java.util.List;
 public record RestartDns() implements RunnableAction {
   @Override
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
-    context
-        .remote()
-        .run(
-            context.controlPlane().readyMaster(),
-            "restarting CoreDNS",
-            "network/dns/restart",
-            List.of(),
-            StepContext.HOST_DEADLINE);
+    context.runOnMaster(
+        "restarting CoreDNS", "network/dns/restart", List.of(), StepContext.HOST_DEADLINE);
     new SpreadDns(Duration.ZERO).run(context, progress);
     return true;
   }

@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -57,14 +56,15 @@ record SpreadDns(Duration timeout) implements RunnableAction {
   private static Wait.Result<Boolean> attempt(RemoteScripts remote, NodeSpec master)
       throws InterruptedException {
     KubeClient api = KubeClient.doing(DOING, remote, master);
+    // A list that is unknown only prolongs the wait, as an empty one does.
     // A pod that is not ready moves first. The others keep responding.
     List<JsonNode> pods =
-        items(api, PODS)
+        Fields.items(api.tryGet(PODS))
             .filter(pod -> !pod.path("metadata").has("deletionTimestamp"))
             .sorted(Comparator.comparing(Fields::isReady))
             .toList();
     Set<String> nodes =
-        pods.stream().map(pod -> pod.at("/spec/nodeName").asString("")).collect(Collectors.toSet());
+        pods.stream().map(pod -> Fields.text(pod, "/spec/nodeName")).collect(Collectors.toSet());
     if (nodes.isEmpty() || nodes.contains("")) {
       return Wait.pending(
           "some CoreDNS pods are not scheduled yet; they need a node whose pod network has"
@@ -73,9 +73,9 @@ record SpreadDns(Duration timeout) implements RunnableAction {
     if (pods.size() == 1 || nodes.size() > 1) {
       return Wait.done(false);
     }
-    if (items(api, NODES)
+    if (Fields.items(api.tryGet(NODES))
         .filter(ClusterAnswers::acceptsDns)
-        .allMatch(node -> nodes.contains(node.at("/metadata/name").asString("")))) {
+        .allMatch(node -> nodes.contains(Fields.name(node)))) {
       return Wait.pending(
           "no node other than %s is schedulable yet".formatted(String.join("", nodes)));
     }
@@ -83,17 +83,11 @@ record SpreadDns(Duration timeout) implements RunnableAction {
         remote.tryRun(
             master,
             "network/dns/spread",
-            List.of(pods.getFirst().at("/metadata/name").asString("")),
+            List.of(Fields.name(pods.getFirst())),
             StepContext.API_DEADLINE);
     if (!output.isSuccess() && output.exit() != NOT_YET) {
       throw RemoteScripts.failure(master, DOING, output);
     }
     return output.isSuccess() ? Wait.done(true) : Wait.pending(output.tail(1));
-  }
-
-  /** A list that is unknown only prolongs the wait, as an empty one does. */
-  private static Stream<JsonNode> items(KubeClient api, ApiRequest list)
-      throws InterruptedException {
-    return Fields.items(api.tryGet(list));
   }
 }

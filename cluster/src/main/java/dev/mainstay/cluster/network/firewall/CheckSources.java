@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.network.firewall;
 
-import dev.mainstay.cluster.hosts.HostService;
+import dev.mainstay.cluster.facts.HostService;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.Feature;
 import dev.mainstay.cluster.remote.Queries;
@@ -40,7 +40,7 @@ record CheckSources(Hosts hosts, ClusterSpec spec, ClusterFacts facts) {
                                 || !HostService.FIREWALL.isInstalled(host)
                                 || !host.bindings().settled().equals(node.address().value()))))
             .toList();
-    return FanOut.map(candidates, this::problem).stream().flatMap(Optional::stream).toList();
+    return FanOut.present(candidates, this::problem);
   }
 
   private Optional<Problem> problem(NodeSpec node) throws InterruptedException {

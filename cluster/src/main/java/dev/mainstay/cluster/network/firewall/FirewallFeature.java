@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.network.firewall;
 
-import dev.mainstay.cluster.hosts.ClusterIds;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.HostService;
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.HostService;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
@@ -119,11 +119,7 @@ public final class FirewallFeature implements Feature {
   private static boolean hasOpenCiliumPorts(PlanInput input, NodeSpec node) {
     HostFile earlier =
         new HostFile(RULES, "644", FirewallRules.withOpenCiliumPorts(input.spec(), node));
-    return input
-        .facts()
-        .host(node.name())
-        .filter(host -> host.installed().matches(earlier))
-        .isPresent();
+    return input.facts().hostMatches(node, host -> host.installed().matches(earlier));
   }
 
   @Override

@@ -1,9 +1,7 @@
 package dev.mainstay.cluster.network.firewall;
 
-import dev.mainstay.cluster.addons.builtin.BuiltInChart;
-import dev.mainstay.cluster.addons.builtin.Cilium;
-import dev.mainstay.cluster.hosts.ListeningPorts;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
+import dev.mainstay.cluster.facts.ListeningPorts;
+import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
@@ -63,7 +61,7 @@ final class FirewallRules {
         spec.network().usesFlannelVxlan()
             ? new ListeningPorts(List.of(), List.of(), List.of(8472))
             : ListeningPorts.NONE;
-    return Stream.of(flannel, Cilium.ports(spec), BuiltInChart.ports(spec))
+    return Stream.of(flannel, AddonPorts.ofCilium(spec), AddonPorts.ofLoadBalancer(spec))
         .flatMap(ports -> kind.apply(ports).stream())
         .toList();
   }

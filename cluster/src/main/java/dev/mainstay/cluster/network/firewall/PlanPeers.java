@@ -1,15 +1,14 @@
 package dev.mainstay.cluster.network.firewall;
 
-import dev.mainstay.cluster.hosts.Bindings;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostService;
-import dev.mainstay.cluster.hosts.HostsBlock;
+import dev.mainstay.cluster.facts.Bindings;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostService;
+import dev.mainstay.cluster.facts.HostsBlock;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.pipeline.Milestone;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.steps.NodeScript;
-import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.file.FirewallKeys;
@@ -136,10 +135,6 @@ record PlanPeers(Planning plan) {
             Disruption.NONE,
             after,
             new NodeScript(
-                node,
-                "updating the firewall",
-                "network/firewall/peers",
-                List.copyOf(addresses),
-                StepContext.HOST_DEADLINE));
+                node, "updating the firewall", "network/firewall/peers", List.copyOf(addresses)));
   }
 }

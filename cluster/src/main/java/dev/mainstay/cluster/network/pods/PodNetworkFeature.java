@@ -2,7 +2,7 @@ package dev.mainstay.cluster.network.pods;
 
 import static dev.mainstay.cluster.pipeline.Milestone.NETWORK_APPLIED;
 
-import dev.mainstay.cluster.checks.cluster.MissingNetwork;
+import dev.mainstay.cluster.health.MissingNetwork;
 import dev.mainstay.cluster.objects.ObjectError;
 import dev.mainstay.cluster.observe.ObservationError;
 import dev.mainstay.cluster.pipeline.ClusterState;

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.network.policies;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.RunnableAction;
@@ -84,14 +85,10 @@ public record AwaitController(PolicyManifest manifest, List<NodeSpec> nodes)
     Set<String> ready = new HashSet<>();
     Map<String, String> reasons = new HashMap<>();
     for (JsonNode pod : pods) {
-      String node = pod.at("/spec/nodeName").asString("");
+      String node = Fields.text(pod, "/spec/nodeName");
       reasons.put(
           node, pod.at("/status/containerStatuses/0/state/waiting/reason").asString("starting"));
-      if (pod.at("/status/conditions")
-          .valueStream()
-          .anyMatch(one ->
-              one.path("type").asString("").equals("Ready")
-                  && one.path("status").asString("").equals("True"))) {
+      if (Fields.isReady(pod)) {
         ready.add(node);
       }
     }

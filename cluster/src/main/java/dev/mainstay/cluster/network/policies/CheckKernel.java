@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.network.policies;
 
-import dev.mainstay.cluster.hosts.ProvisionError;
+import dev.mainstay.cluster.facts.ProvisionError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.FanOut;
@@ -39,7 +39,7 @@ record CheckKernel(Hosts hosts) {
         facts.reachable(spec.nodes()).stream()
             .filter(node -> !PolicyHealth.hasRules(facts, node))
             .toList();
-    return FanOut.map(nodes, this::check).stream().flatMap(Optional::stream).toList();
+    return FanOut.present(nodes, this::check);
   }
 
   private Optional<Problem> check(NodeSpec node) {

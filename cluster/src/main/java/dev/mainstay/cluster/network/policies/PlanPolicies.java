@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.network.policies;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;

@@ -8,26 +8,15 @@ import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
-import dev.mainstay.ssh.Hosts;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Checks that the masters can hold the virtual IP, and that no other machine uses it. */
-public final class CheckVirtualIp {
+public record CheckVirtualIp(Queries queries) {
   private static final String KEY = "virtualIP";
   private static final String CHOOSE = "Choose an unused address in the subnet of the masters.";
-
-  private final Queries queries;
-
-  public CheckVirtualIp(Hosts hosts) {
-    this(new Queries(hosts));
-  }
-
-  CheckVirtualIp(Queries queries) {
-    this.queries = queries;
-  }
 
   /** The errors that forbid the address, and warnings; none without a virtual IP. */
   public List<Problem> check(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.network.virtualip;
 
+import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.Address;
@@ -10,7 +10,6 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -54,16 +53,14 @@ record MasterView(
   }
 
   private static MasterView parse(NodeSpec master, Address address, Optional<String> output) {
-    Map<String, List<String>> lines = KeyedLines.parse(output.orElse(""));
+    HostReport lines = HostReport.parse(output.orElse(""));
     return new MasterView(
         master,
         output.isPresent(),
-        lines.getOrDefault("configured", List.of()).contains(address.value()),
-        lines.containsKey("inspected"),
-        lines.containsKey("holds"),
-        lines.getOrDefault("own", List.of()).stream()
-            .flatMap(own -> Cidr.around(own).stream())
-            .findFirst(),
-        lines.containsKey("on-link"));
+        lines.all("configured").contains(address.value()),
+        lines.has("inspected"),
+        lines.has("holds"),
+        lines.all("own").stream().flatMap(own -> Cidr.around(own).stream()).findFirst(),
+        lines.has("on-link"));
   }
 }

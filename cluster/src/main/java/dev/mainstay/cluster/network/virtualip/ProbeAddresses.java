@@ -4,9 +4,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.access.ClientTls;
 import dev.mainstay.cluster.access.ExportKubeconfig;
-import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.pipeline.StatusProbe.Endpoint;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.endpoint.Route;
@@ -72,8 +71,7 @@ record ProbeAddresses(Hosts hosts) {
     }
     try {
       return Optional.of(
-          ClientTls.of(
-                  new ExportKubeconfig(hosts).administrator(Observe.ready(spec, facts.hosts())))
+          ClientTls.of(new ExportKubeconfig(hosts).administrator(facts.readyMasters(spec)))
               .context());
     } catch (Failure unavailable) {
       problems.add(

@@ -13,6 +13,7 @@ import dev.mainstay.cluster.pipeline.PlanTask;
 import dev.mainstay.cluster.pipeline.Planning;
 import dev.mainstay.cluster.pipeline.Section;
 import dev.mainstay.cluster.pipeline.StatusProbe;
+import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.model.Problem;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
@@ -30,7 +31,7 @@ public final class VirtualIpFeature implements Feature {
   @Override
   public List<Problem> preflight(Hosts hosts, ClusterState cluster, Purpose purpose)
       throws InterruptedException {
-    CheckVirtualIp check = new CheckVirtualIp(hosts);
+    CheckVirtualIp check = new CheckVirtualIp(new Queries(hosts));
     return purpose == Purpose.PLAN
         ? check.beforePlan(cluster.spec(), cluster.facts())
         : check.check(cluster.spec(), cluster.facts());

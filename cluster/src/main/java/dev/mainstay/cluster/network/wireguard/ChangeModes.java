@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.network.wireguard;
 
-import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.facts.TunnelState;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.FanOut;

@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.network.wireguard;
 
-import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.facts.HostReport;
+import dev.mainstay.cluster.facts.TunnelState;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.Cidr;
@@ -14,7 +14,6 @@ import dev.mainstay.model.ProblemSummary;
 import dev.mainstay.model.file.PodEncryptionKey;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,13 +26,11 @@ record CheckTunnelHosts(Queries queries, ClusterSpec spec, ClusterFacts facts) {
 
   List<Problem> check(List<NodeSpec> nodes) throws InterruptedException {
     List<String> networks = spec.network().pods().all().stream().map(Cidr::toString).toList();
-    Map<NodeSpec, Optional<String>> outputs = new LinkedHashMap<>();
-    FanOut.map(
+    return problems(
+        FanOut.byItem(
             nodes,
-            node ->
-                Map.entry(node, queries.run(node, "network/wireguard/check", networks, DEADLINE)))
-        .forEach(output -> outputs.put(output.getKey(), output.getValue()));
-    return problems(outputs);
+            FanOut.WINDOW,
+            node -> queries.run(node, "network/wireguard/check", networks, DEADLINE)));
   }
 
   /** Reads what {@code check.sh} has printed on each host. */
@@ -45,11 +42,11 @@ record CheckTunnelHosts(Queries queries, ClusterSpec spec, ClusterFacts facts) {
         problems.add(Queries.unchecked(node.label(), "whether the host can run WireGuard"));
         return;
       }
-      Map<String, List<String>> found = KeyedLines.parse(output.get());
+      HostReport found = HostReport.parse(output.get());
       Optional<String> obstacle =
           PodEncryptionKey.usesCilium(spec)
               ? Optional.of("Cilium needs WireGuard in the kernel, which this host does not have")
-                  .filter(_ -> found.containsKey("no-module"))
+                  .filter(_ -> found.has("no-module"))
               : obstacle(node, found);
       obstacle.ifPresent(what ->
           problems.add(
@@ -59,7 +56,7 @@ record CheckTunnelHosts(Queries queries, ClusterSpec spec, ClusterFacts facts) {
                   what,
                   "Change that, or set `network.encrypt` to false to send the traffic of pods in"
                       + " clear text.")));
-      if (obstacle.isEmpty() && found.containsKey("no-module")) {
+      if (obstacle.isEmpty() && found.has("no-module")) {
         userspace.add(node.name().value());
       }
     });
@@ -75,28 +72,28 @@ record CheckTunnelHosts(Queries queries, ClusterSpec spec, ClusterFacts facts) {
     return problems;
   }
 
-  private Optional<String> obstacle(NodeSpec node, Map<String, List<String>> found) {
-    if (found.containsKey("no-tun")) {
+  private Optional<String> obstacle(NodeSpec node, HostReport found) {
+    if (found.has("no-tun")) {
       return Optional.of(
           "the host has neither WireGuard in its kernel nor the device /dev/net/tun");
     }
-    if (found.containsKey("port-in-use")) {
+    if (found.has("port-in-use")) {
       return Optional.of(
           "another program uses UDP port %d, which WireGuard needs".formatted(TunnelState.PORT));
     }
-    if (found.containsKey("other-vxlan")) {
+    if (found.has("other-vxlan")) {
       return Optional.of(
           "the interface %s also uses UDP port 8472, and the encryption would cut it off"
-              .formatted(found.get("other-vxlan").getFirst()));
+              .formatted(found.one("other-vxlan")));
     }
-    if (found.containsKey("ipv6-rpfilter")) {
+    if (found.has("ipv6-rpfilter")) {
       return Optional.of(
           "firewalld drops IPv6 packets from the tunnel unless /etc/firewalld/firewalld.conf has"
               + " IPv6_rpfilter=loose or IPv6_rpfilter=no");
     }
     if (spec.network().plugin() == NetworkSpec.Plugin.NONE
         && facts.isNode(node)
-        && (!found.containsKey("flannel") || found.containsKey("direct-route"))) {
+        && (!found.has("flannel") || found.has("direct-route"))) {
       return Optional.of(
           "with `plugin: none`, only a running flannel that sends everything through VXLAN on UDP"
               + " port 8472 can be encrypted");

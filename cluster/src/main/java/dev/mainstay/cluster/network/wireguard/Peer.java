@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.network.wireguard;
 
-import dev.mainstay.cluster.hosts.Bindings;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.TunnelState;
-import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.facts.Bindings;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostReport;
+import dev.mainstay.cluster.facts.TunnelState;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
@@ -50,21 +50,21 @@ record Peer(String name, String key, List<String> addresses) {
 
   /** Reads what {@code identity.sh} has printed. */
   static Optional<Peer> of(ClusterSpec spec, NodeSpec node, String output) {
-    Map<String, List<String>> lines = KeyedLines.parse(output);
+    HostReport lines = HostReport.parse(output);
     Map<String, String> second =
-        lines.getOrDefault("second-address", List.of()).stream()
+        lines.all("second-address").stream()
             .filter(_ -> spec.network().pods().isDualStack())
             .map(line -> line.split(" ", 2))
             .filter(words -> words.length == 2)
             .collect(Collectors.toMap(words -> words[0], words -> words[1], (first, _) -> first));
     List<String> sources =
-        lines.getOrDefault("default-source", List.of()).stream()
+        lines.all("default-source").stream()
             .filter(address -> address.contains(":") == node.address().isIpv6())
             .toList();
     return of(
         node,
-        TunnelState.parse(lines),
-        Set.copyOf(lines.getOrDefault("local-address", List.of())),
+        TunnelState.parse(lines.lines()),
+        Set.copyOf(lines.all("local-address")),
         second,
         sources);
   }

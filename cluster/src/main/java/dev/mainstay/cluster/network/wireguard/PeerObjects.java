@@ -3,6 +3,7 @@ package dev.mainstay.cluster.network.wireguard;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.api.ApiResponses;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.objects.LiveObject;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -51,7 +52,7 @@ final class PeerObjects implements ObjectGroup {
     ApiResponse response = facts.api().map(ClusterApi::objects).orElse(ApiResponses.NONE).to(LIST);
     return response.isNotFound()
         ? Optional.of(PeerList.EMPTY)
-        : response.object().map(map -> PeerList.parse(map.at("/data/peers").asString("")));
+        : response.object().map(map -> PeerList.parse(Fields.text(map, "/data/peers")));
   }
 
   /** The list comes last, because plans look only for it. */

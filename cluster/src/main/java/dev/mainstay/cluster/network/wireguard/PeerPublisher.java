@@ -164,12 +164,8 @@ final class PeerPublisher {
   }
 
   private void requireReceived(List<NodeSpec> nodes) {
-    nodes.stream()
-        .flatMap(node -> Stream.ofNullable(failures.get(node)))
-        .findFirst()
-        .ifPresent(failure -> {
-          throw failure;
-        });
+    Failure.throwIfPresent(
+        nodes.stream().flatMap(node -> Stream.ofNullable(failures.get(node))).findFirst());
   }
 
   /**

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.network.wireguard;
 
-import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.facts.TunnelState;
 import dev.mainstay.cluster.nodes.lifecycle.NodeLifecycle;
 import dev.mainstay.cluster.nodes.lifecycle.PlanHosts;
 import dev.mainstay.cluster.observe.EffectiveSpec;

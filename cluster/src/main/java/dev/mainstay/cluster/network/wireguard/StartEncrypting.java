@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.network.wireguard;
 
-import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.facts.TunnelState;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.steps.RunnableAction;
@@ -91,20 +91,19 @@ public record StartEncrypting() implements RunnableAction {
       peers.put(node, PeerPublisher.of(context).peer(node).orElseThrow());
     }
     Map<Peer, Map<String, List<String>>> outputs = new LinkedHashMap<>();
-    FanOut.map(
+    FanOut.byItem(
             peers.entrySet(),
+            FanOut.WINDOW,
             peer ->
-                Map.entry(
-                    peer.getValue(),
-                    context
-                        .remote()
-                        .read(
-                            peer.getKey(),
-                            "testing the WireGuard tunnel",
-                            "network/wireguard/probe",
-                            peer.getValue().addresses(),
-                            PeerPublisher.DEADLINE)))
-        .forEach(output -> outputs.put(output.getKey(), KeyedLines.parse(output.getValue())));
+                context
+                    .remote()
+                    .read(
+                        peer.getKey(),
+                        "testing the WireGuard tunnel",
+                        "network/wireguard/probe",
+                        peer.getValue().addresses(),
+                        PeerPublisher.DEADLINE))
+        .forEach((peer, output) -> outputs.put(peer.getValue(), KeyedLines.parse(output)));
     return problems(outputs);
   }
 

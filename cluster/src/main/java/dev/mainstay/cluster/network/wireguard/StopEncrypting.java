@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.network.wireguard;
 
-import dev.mainstay.cluster.hosts.HostService;
-import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.facts.HostService;
+import dev.mainstay.cluster.facts.TunnelState;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.Steps;

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.network.wireguard;
 
-import dev.mainstay.cluster.hosts.HostService;
-import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.facts.HostService;
+import dev.mainstay.cluster.facts.TunnelState;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.Cidr;

@@ -2,9 +2,9 @@ package dev.mainstay.cluster.network.wireguard;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
-import dev.mainstay.cluster.checks.cluster.StatusError;
-import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.facts.TunnelState;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.PodEncryption;
 import dev.mainstay.model.ClusterSpec;

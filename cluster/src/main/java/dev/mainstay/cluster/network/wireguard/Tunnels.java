@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.network.wireguard;
 
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.NodeRuntime;
-import dev.mainstay.cluster.hosts.TunnelState;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.NodeRuntime;
+import dev.mainstay.cluster.facts.TunnelState;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.remote.HostFile;

@@ -3,7 +3,7 @@ package dev.mainstay.cluster.network.wireguard;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.addons.Pack;
-import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.nodes.lifecycle.PlanHosts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;

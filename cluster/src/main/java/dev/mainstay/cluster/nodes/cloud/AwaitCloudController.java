@@ -3,11 +3,13 @@ package dev.mainstay.cluster.nodes.cloud;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.KubeClient;
-import dev.mainstay.cluster.nodes.cloud.state.CloudError;
-import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
+import dev.mainstay.cluster.health.cloud.CloudError;
+import dev.mainstay.cluster.health.cloud.CloudNodes;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.steps.VerifyCluster;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Node;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
@@ -72,9 +74,10 @@ record AwaitCloudController(List<NodeSpec> nodes) implements RunnableAction {
         .values()
         .stream()
         .flatMap(response -> response.object().stream())
-        .filter(
-            node -> !node.at("/spec/taints").findValuesAsString("key").contains(CloudNodes.TAINT))
-        .map(node -> node.at("/metadata/name").asString(""))
+        .map(json -> GoJson.read(json, Node.class))
+        .filter(node ->
+            node.spec().taints().stream().map(Node.Taint::key).noneMatch(CloudNodes.TAINT::equals))
+        .map(node -> node.metadata().name())
         .collect(Collectors.toSet());
   }
 

@@ -2,9 +2,9 @@ package dev.mainstay.cluster.nodes.cloud;
 
 import dev.mainstay.cluster.certificates.serving.ApproveRequests;
 import dev.mainstay.cluster.certificates.serving.ServingRequests;
-import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.nodes.cloud.state.CloudError;
-import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
+import dev.mainstay.cluster.facts.Stage;
+import dev.mainstay.cluster.health.cloud.CloudError;
+import dev.mainstay.cluster.health.cloud.CloudNodes;
 import dev.mainstay.cluster.nodes.labels.LabelChanges;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;

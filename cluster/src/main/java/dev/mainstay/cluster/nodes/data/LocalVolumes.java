@@ -4,7 +4,6 @@ import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
-import dev.mainstay.cluster.volumes.ClaimName;
 import dev.mainstay.controller.volumes.LocalVolume;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,7 +40,7 @@ public final class LocalVolumes {
     for (JsonNode volume : api.items(ApiRequest.get(ApiKind.PERSISTENT_VOLUME.path("")))) {
       if (volume.path("spec").has("claimRef")
           && !Fields.text(volume, "/spec/persistentVolumeReclaimPolicy").equals("Retain")) {
-        volumes.put(ClaimName.of(new LocalVolume(volume)), Fields.text(volume, "/metadata/name"));
+        volumes.put(ClaimName.of(new LocalVolume(volume)), Fields.name(volume));
       }
     }
     return volumes;
@@ -50,7 +49,7 @@ public final class LocalVolumes {
   private static String name(JsonNode volume) {
     JsonNode claim = volume.at("/spec/claimRef");
     return claim.isEmpty()
-        ? volume.at("/metadata/name").asString("")
+        ? Fields.name(volume)
         : claim.path("namespace").asString("") + "/" + claim.path("name").asString("");
   }
 }

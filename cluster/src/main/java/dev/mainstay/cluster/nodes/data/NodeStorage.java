@@ -1,8 +1,7 @@
 package dev.mainstay.cluster.nodes.data;
 
 import dev.mainstay.cluster.api.Fields;
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.volumes.Pods;
+import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.model.BuiltInAddon;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +97,8 @@ final class NodeStorage {
   private static boolean isAgent(JsonNode pod) {
     return pod.at("/metadata/ownerReferences").findValuesAsString("kind").stream()
             .anyMatch(List.of("DaemonSet", "Node")::contains)
-        || Pods.name(pod).startsWith(BuiltInAddon.LOCAL_STORAGE.namespace() + "/helper-pod-");
+        || Fields.qualifiedName(pod)
+            .startsWith(BuiltInAddon.LOCAL_STORAGE.namespace() + "/helper-pod-");
   }
 
   /** Whether {@code pod} belongs to a pinned workload that keeps data on the node. */
@@ -116,7 +116,7 @@ final class NodeStorage {
   }
 
   private static Stream<Loss> describe(NodeIdentifiers node, JsonNode metadata, JsonNode pod) {
-    String app = metadata.at("/labels/app").asString("");
+    String app = Fields.text(metadata, "/labels/app");
     if (app.startsWith("rook-")) {
       return Optional.ofNullable(ROOK.get(app)).stream()
           .map(what -> Loss.ofNode(node.shortName(), app, what));

@@ -1,6 +1,8 @@
 package dev.mainstay.cluster.nodes.data;
 
-import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.controller.api.Condition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,8 +36,8 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
   boolean pins(JsonNode pod) {
     return volumes.stream()
         .filter(volume -> node.isSelectedBy(volume.at(AFFINITY)))
-        .filter(volume -> namespace(volume).equals(pod.at("/metadata/namespace").asString("")))
-        .anyMatch(volume -> uses(pod, volume.at("/spec/claimRef/name").asString("")));
+        .filter(volume -> namespace(volume).equals(Fields.namespace(pod)))
+        .anyMatch(volume -> uses(pod, Fields.text(volume, "/spec/claimRef/name")));
   }
 
   /** The namespaces with the claims of unpinned volumes. */
@@ -100,13 +102,13 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
 
   /** The claim of a generic ephemeral volume is named after its pod. */
   private static boolean uses(JsonNode pod, String claim) {
-    String prefix = pod.at("/metadata/name").asString("") + "-";
+    String prefix = Fields.name(pod) + "-";
     return pod.at("/spec/volumes")
         .valueStream()
         .map(volume ->
             volume.has("ephemeral")
                 ? prefix + volume.path("name").asString("")
-                : volume.at("/persistentVolumeClaim/claimName").asString(""))
+                : Fields.text(volume, "/persistentVolumeClaim/claimName"))
         .anyMatch(claim::equals);
   }
 
@@ -124,8 +126,7 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
   private boolean isOlderThanFailure(JsonNode pod, JsonNode claim) {
     Stream<Instant> heartbeats =
         node.object().stream()
-            .flatMap(object -> object.at("/status/conditions").valueStream())
-            .filter(condition -> condition.path("type").asString("").equals("Ready"))
+            .map(object -> Fields.condition(object, Condition.READY))
             .flatMap(ready -> time(ready.path("lastHeartbeatTime")));
     return Stream.concat(heartbeats, created(claim).map(time -> time.plus(FIRST_POD)))
         .anyMatch(limit -> created(pod).anyMatch(limit::isAfter));
@@ -144,7 +145,7 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
   }
 
   private static String namespace(JsonNode volume) {
-    return volume.at("/spec/claimRef/namespace").asString("");
+    return Fields.text(volume, "/spec/claimRef/namespace");
   }
 
   private Loss loss(JsonNode volume, String what) {
@@ -153,7 +154,7 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
 
   private static String claimOrName(JsonNode volume) {
     return namespace(volume).isEmpty()
-        ? volume.at("/metadata/name").asString("")
-        : namespace(volume) + "/" + volume.at("/spec/claimRef/name").asString("");
+        ? Fields.name(volume)
+        : namespace(volume) + "/" + Fields.text(volume, "/spec/claimRef/name");
   }
 }

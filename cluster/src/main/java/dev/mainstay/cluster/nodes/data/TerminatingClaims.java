@@ -4,15 +4,10 @@ import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
-import dev.mainstay.cluster.nodes.gate.Loss;
-import dev.mainstay.cluster.nodes.gate.LossError;
-import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.volumes.ClaimName;
-import dev.mainstay.cluster.volumes.Pods;
-import dev.mainstay.cluster.volumes.Transfer;
+import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.cluster.gate.LossError;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeName;
-import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,7 +21,7 @@ import tools.jackson.databind.JsonNode;
  * volumes once those pods are gone, for example after a drain.
  */
 public record TerminatingClaims(List<Held> held) {
-  static final String SUBJECT = "the deleted claims that pods still use";
+  public static final String SUBJECT = "the deleted claims that pods still use";
 
   /** A claim, and one pod that keeps it. {@code node} is the name of that pod's Node. */
   public record Held(ClaimName claim, String volume, String pod, String node) {}
@@ -40,19 +35,13 @@ public record TerminatingClaims(List<Held> held) {
     List<ClaimName> deleted =
         api.items(ApiRequest.listMetadata(ApiKind.CLAIM.path(""))).stream()
             .filter(Pods::isTerminating)
-            .map(claim ->
-                new ClaimName(
-                    Fields.text(claim, "/metadata/namespace"),
-                    Fields.text(claim, "/metadata/name")))
+            .map(claim -> new ClaimName(Fields.namespace(claim), Fields.name(claim)))
             .toList();
     if (deleted.isEmpty()) {
       return new TerminatingClaims(List.of());
     }
     Map<ClaimName, String> volumes = LocalVolumes.erasedWithClaims(api);
-    // The claim's own policy has accepted a discard.
-    Transfer.parse(api.items(Transfer.LIST)).stream()
-        .filter(transfer -> transfer.kind() == Transfer.Kind.DISCARD && !transfer.hasFinished())
-        .forEach(transfer -> transfer.claims().forEach(volumes::remove));
+
     List<ApiRequest> pods =
         deleted.stream()
             .map(claim -> ApiRequest.get(ApiKind.POD.path(claim.namespace())))
@@ -63,21 +52,16 @@ public record TerminatingClaims(List<Held> held) {
       for (ClaimName claim : ClaimName.usedBy(pod)) {
         String volume = volumes.get(claim);
         if (volume != null && deleted.contains(claim) && !Pods.node(pod).isEmpty()) {
-          held.add(new Held(claim, volume, Pods.name(pod), Pods.node(pod)));
+          held.add(new Held(claim, volume, Fields.qualifiedName(pod), Pods.node(pod)));
         }
       }
     }
     return new TerminatingClaims(held);
   }
 
-  /** The same through the first of {@code masters} that responds. */
-  public static TerminatingClaims query(RemoteScripts remote, List<NodeSpec> masters) {
-    return query(new ApiLists(SUBJECT, remote, masters));
-  }
-
   /** What is lost if the pods of {@code node} are evicted or deleted. */
   public List<Loss> on(KubernetesName node) {
-    NodeName name = new NodeIdentifiers(node.value(), List.of()).shortName();
+    NodeName name = FindNodeData.shortName(node);
     return held.stream()
         .filter(one -> one.node().equals(node.value()))
         .map(one -> one.claim().toString())

@@ -4,7 +4,10 @@ import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.api.KubeClient;
-import dev.mainstay.cluster.remote.GoJson;
+import dev.mainstay.controller.api.Condition;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Metadata;
+import dev.mainstay.controller.api.Node.Taint;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import java.time.Instant;
@@ -20,15 +23,9 @@ record ApiView(Node node, List<Pod> pods) {
 
   record Spec(boolean unschedulable, List<Taint> taints) {}
 
-  record Taint(String key, String value, String effect) {}
-
   record Status(List<Condition> conditions, Map<String, String> allocatable) {}
 
-  record Condition(String type, String status, String message, String lastTransitionTime) {}
-
   record Pods(List<Pod> items) {}
-
-  record Metadata(String namespace, String name, String deletionTimestamp) {}
 
   record PodStatus(
       String phase,
@@ -58,9 +55,7 @@ record ApiView(Node node, List<Pod> pods) {
       if (!metadata.deletionTimestamp().isEmpty()) {
         return "Terminating";
       }
-      boolean isReady =
-          status.conditions().stream()
-              .anyMatch(one -> one.type().equals("Ready") && one.status().equals("True"));
+      boolean isReady = Condition.isReady(status.conditions());
       return Stream.concat(
               Stream.of(status.reason()), containers().map(one -> one.state().waiting().reason()))
           .filter(reason -> !reason.isEmpty())
@@ -98,10 +93,7 @@ record ApiView(Node node, List<Pod> pods) {
                         .map(Instant::parse)))
             .toList(),
         node.spec().unschedulable(),
-        node.spec().taints().stream()
-            .map(one ->
-                one.key() + (one.value().isEmpty() ? "" : "=" + one.value()) + ":" + one.effect())
-            .toList(),
+        node.spec().taints().stream().map(Object::toString).toList(),
         new TreeMap<>(node.status().allocatable()));
   }
 }

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.nodes.details;
 
-import dev.mainstay.cluster.remote.GoJson;
-import dev.mainstay.cluster.remote.KeyedLines;
+import dev.mainstay.cluster.facts.HostReport;
+import dev.mainstay.controller.api.GoJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +25,8 @@ record HostView(NodeDetails.HostUsage usage, Optional<List<Container>> container
 
   /** Empty if the output is incomplete. */
   static Optional<HostView> parse(String output) {
-    Map<String, List<String>> lines = KeyedLines.parse(output);
-    UnaryOperator<String> value = key -> String.join("", lines.getOrDefault(key, List.of()));
+    HostReport lines = HostReport.parse(output);
+    UnaryOperator<String> value = key -> String.join("", lines.all(key));
     try {
       long memory = bytes(value.apply("memory"));
       return Optional.of(
@@ -37,14 +37,14 @@ record HostView(NodeDetails.HostUsage usage, Optional<List<Container>> container
                   Long.parseLong(value.apply("cpus")),
                   Double.parseDouble(value.apply("load")),
                   new NodeDetails.Space("memory", memory - bytes(value.apply("available")), memory),
-                  lines.getOrDefault("disk", List.of()).stream()
+                  lines.all("disk").stream()
                       .map(line -> line.split(" ", 3))
                       .filter(disk -> disk.length == 3)
                       .map(disk ->
                           new NodeDetails.Space(
                               disk[2], bytes(disk[0]), bytes(disk[0]) + bytes(disk[1])))
                       .toList()),
-              lines.getOrDefault("containers", List.of()).stream()
+              lines.all("containers").stream()
                   .filter(json -> !json.isEmpty())
                   .findFirst()
                   .flatMap(json -> GoJson.tryRead(json, Containers.class))

@@ -3,7 +3,9 @@ package dev.mainstay.cluster.nodes.drain;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.api.ApiKind;
+import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.nodes.data.TerminatingClaims;
 import dev.mainstay.cluster.plan.PlanError;
@@ -90,11 +92,9 @@ public final class DrainNode {
   /** Evicting the last pod of a deleted claim erases its volume. */
   private static void requireAnnounced(StepContext context, NodeSpec node) {
     ClusterSpec spec = context.spec();
-    context
-        .announced()
-        .require(
-            TerminatingClaims.query(context.remote(), context.facts().reachable(spec.masters()))
-                .on(spec.kubernetesName(node)));
+    List<NodeSpec> masters = context.facts().reachable(spec.masters());
+    ApiLists api = new ApiLists(TerminatingClaims.SUBJECT, context.remote(), masters);
+    context.announced().require(TerminatingClaims.query(api).on(spec.kubernetesName(node)));
   }
 
   /**
@@ -337,7 +337,7 @@ public final class DrainNode {
 
   /** The request that reverts the mark and the cordon of a drain. */
   public static ApiRequest undrain(JsonNode node) {
-    return undrain(node.at("/metadata/name").asString(""), leaving(node));
+    return undrain(Fields.name(node), leaving(node));
   }
 
   private static ApiRequest undrain(String node, String leaving) {

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.nodes.drain;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.nodes.data.FindNodeData;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -124,7 +125,7 @@ record ExpectedPods(RemoteScripts remote, ControlPlane controlPlane, KubernetesN
         .map(state ->
             "%s is not ready: %s %s"
                 .formatted(
-                    pod.at("/metadata/name").asString(""),
+                    Fields.name(pod),
                     state.path("reason").asString(""),
                     state.has("message") ? "(" + state.path("message").asString("") + ")" : "")
                 .replaceAll("\\p{Cntrl}+", " ")

@@ -3,8 +3,9 @@ package dev.mainstay.cluster.nodes.drain;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.api.Selectors;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.Queries;
@@ -43,7 +44,7 @@ public record FindBlockingBudgets(Hosts hosts) {
             .map(KubernetesName::value)
             .distinct()
             .toList();
-    List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
+    List<NodeSpec> masters = facts.readyMasters(spec);
     if (drained.isEmpty() || masters.isEmpty()) {
       return List.of();
     }
@@ -61,8 +62,7 @@ public record FindBlockingBudgets(Hosts hosts) {
   static List<Problem> problems(ApiLists api, List<String> nodes) {
     Map<String, List<JsonNode>> budgets =
         api.items(ApiRequest.get("/apis/policy/v1/poddisruptionbudgets")).stream()
-            .collect(
-                Collectors.groupingBy(budget -> budget.at("/metadata/namespace").asString("")));
+            .collect(Collectors.groupingBy(Fields::namespace));
     if (budgets.isEmpty()) {
       return List.of();
     }
@@ -75,19 +75,18 @@ public record FindBlockingBudgets(Hosts hosts) {
         (node, pod) -> {
           // a drain leaves these pods where they are
           if (Set.of("DaemonSet", "Node")
-              .contains(pod.at("/metadata/ownerReferences/0/kind").asString(""))) {
+              .contains(Fields.text(pod, "/metadata/ownerReferences/0/kind"))) {
             return;
           }
           List<JsonNode> its =
-              budgets.getOrDefault(pod.at("/metadata/namespace").asString(""), List.of()).stream()
-                  .filter(
-                      budget -> selects(budget.at("/spec/selector"), pod.at("/metadata/labels")))
+              budgets.getOrDefault(Fields.namespace(pod), List.of()).stream()
+                  .filter(budget -> Selectors.selects(budget.at("/spec/selector"), pod))
                   .toList();
-          obstacle(node.split("[.]", 2)[0], its, isReady(pod))
+          obstacle(node.split("[.]", 2)[0], its, Fields.isReady(pod))
               .ifPresent(obstacle ->
                   blocked
                       .computeIfAbsent(obstacle, _ -> new ArrayList<>())
-                      .add(NodePods.name(pod)));
+                      .add(Fields.qualifiedName(pod)));
         });
     List<Problem> problems = new ArrayList<>();
     blocked.forEach((obstacle, pods) ->
@@ -106,25 +105,11 @@ public record FindBlockingBudgets(Hosts hosts) {
     return problems;
   }
 
-  private static boolean isReady(JsonNode pod) {
-    return pod.at("/status/conditions")
-        .valueStream()
-        .anyMatch(one ->
-            one.path("type").asString("").equals("Ready")
-                && one.path("status").asString("").equals("True"));
-  }
-
   private static Optional<Obstacle> obstacle(String node, List<JsonNode> budgets, boolean isReady) {
     if (budgets.isEmpty()) {
       return Optional.empty();
     }
-    String names =
-        budgets.stream()
-            .map(one ->
-                one.at("/metadata/namespace").asString("")
-                    + "/"
-                    + one.at("/metadata/name").asString(""))
-            .collect(Collectors.joining(" and "));
+    String names = budgets.stream().map(Fields::qualifiedName).collect(Collectors.joining(" and "));
     if (budgets.size() > 1) {
       return Optional.of(
           new Obstacle(
@@ -139,7 +124,7 @@ public record FindBlockingBudgets(Hosts hosts) {
     int required = budget.at("/status/desiredHealthy").asInt(0);
     int expected = budget.at("/status/expectedPods").asInt(0);
     boolean mayEvictUnhealthy =
-        budget.at("/spec/unhealthyPodEvictionPolicy").asString("").equals("AlwaysAllow")
+        Fields.text(budget, "/spec/unhealthyPodEvictionPolicy").equals("AlwaysAllow")
             || (healthy >= required && required > 0);
     if (budget.at("/status/disruptionsAllowed").asInt(0) > 0 || (!isReady && mayEvictUnhealthy)) {
       return Optional.empty();
@@ -152,25 +137,5 @@ public record FindBlockingBudgets(Hosts hosts) {
             required < expected
                 ? "Repair the unhealthy pods, or relax the PodDisruptionBudget."
                 : "Add a replica, or relax the PodDisruptionBudget."));
-  }
-
-  /** A missing selector selects no pod, and an empty one selects all. */
-  private static boolean selects(JsonNode selector, JsonNode labels) {
-    return selector.isObject()
-        && selector.path("matchLabels").properties().stream()
-            .allMatch(label -> label.getValue().equals(labels.path(label.getKey())))
-        && selector.path("matchExpressions").valueStream().allMatch(term -> holds(term, labels));
-  }
-
-  private static boolean holds(JsonNode term, JsonNode labels) {
-    JsonNode value = labels.path(term.path("key").asString(""));
-    boolean isListed = term.path("values").valueStream().anyMatch(value::equals);
-    return switch (term.path("operator").asString("")) {
-      case "In" -> isListed;
-      case "NotIn" -> !isListed;
-      case "Exists" -> !value.isMissingNode();
-      case "DoesNotExist" -> value.isMissingNode();
-      default -> false;
-    };
   }
 }

@@ -3,12 +3,14 @@ package dev.mainstay.cluster.nodes.drain;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Metadata;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -34,7 +36,7 @@ public record FindLonePods(Hosts hosts) {
     plan.steps().stream()
         .flatMap(step -> step.action().drains().stream())
         .forEach(node -> drained.put(spec.kubernetesName(node).value(), node.name().value()));
-    List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
+    List<NodeSpec> masters = facts.readyMasters(spec);
     if (drained.isEmpty() || masters.isEmpty()) {
       return List.of();
     }
@@ -68,9 +70,9 @@ public record FindLonePods(Hosts hosts) {
         ApiRequest.listMetadata(ApiKind.POD.path("")),
         "status.phase!=Succeeded,status.phase!=Failed",
         (node, pod) -> {
-          if (pod.at("/metadata/ownerReferences").isEmpty()
-              && !pod.at("/metadata/deletionTimestamp").isString()) {
-            lone.computeIfAbsent(node, _ -> new ArrayList<>()).add(NodePods.name(pod));
+          Metadata metadata = GoJson.read(pod.path("metadata"), Metadata.class);
+          if (metadata.ownerReferences().isEmpty() && metadata.deletionTimestamp().isEmpty()) {
+            lone.computeIfAbsent(node, _ -> new ArrayList<>()).add(Fields.qualifiedName(pod));
           }
         });
     return lone;

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.nodes.drain;
 
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.model.Failure;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -43,14 +44,9 @@ final class NodePods {
               .iterator();
       for (String node : batch) {
         lists.next().stream()
-            .sorted(Comparator.comparing(NodePods::name))
+            .sorted(Comparator.comparing(Fields::qualifiedName))
             .forEach(pod -> consumer.accept(node, pod));
       }
     }
-  }
-
-  /** {@code NAMESPACE/NAME} */
-  static String name(JsonNode pod) {
-    return pod.at("/metadata/namespace").asString("") + "/" + pod.at("/metadata/name").asString("");
   }
 }

@@ -1,11 +1,11 @@
 package dev.mainstay.cluster.nodes.join;
 
 import dev.mainstay.cluster.etcd.ClusterBackup;
-import dev.mainstay.cluster.hosts.KubeletSettings;
+import dev.mainstay.cluster.facts.KubeletSettings;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
-import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;

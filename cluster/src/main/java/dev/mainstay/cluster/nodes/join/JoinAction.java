@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.nodes.join;
 
-import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Apply.Progress;

@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.nodes.join;
 
-import dev.mainstay.cluster.hosts.KubeletSettings;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.KubeletSettings;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.remote.HostFile;

@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.nodes.join;
 
-import dev.mainstay.cluster.checks.cluster.NodeRegistration;
 import dev.mainstay.cluster.etcd.members.Quorum;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.Stage;
+import dev.mainstay.cluster.health.NodeRegistration;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanDraft;

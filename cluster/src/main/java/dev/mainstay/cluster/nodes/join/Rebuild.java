@@ -4,8 +4,8 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.etcd.members.EtcdError;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.NodeIdentity;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.NodeIdentity;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.nodes.LastingSettings;

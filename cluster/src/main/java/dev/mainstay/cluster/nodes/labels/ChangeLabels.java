@@ -3,6 +3,7 @@ package dev.mainstay.cluster.nodes.labels;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
@@ -101,7 +102,7 @@ public record ChangeLabels(List<String> arguments) implements RunnableAction {
       JsonNode node = api.get(ApiRequest.get(path));
       patch
           .withObject("/metadata")
-          .put("resourceVersion", node.at("/metadata/resourceVersion").asString(""));
+          .put("resourceVersion", Fields.text(node, "/metadata/resourceVersion"));
       patch.putObject("spec").putArray("taints").addAll(taints(node, changes));
       response = api.write(ApiRequest.merge(path, patch));
       attempts++;

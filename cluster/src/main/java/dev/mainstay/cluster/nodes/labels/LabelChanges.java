@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.nodes.labels;
 
-import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
+import dev.mainstay.cluster.facts.Stage;
+import dev.mainstay.cluster.health.cloud.CloudNodes;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -56,9 +56,7 @@ public final class LabelChanges {
                 .or(() -> api.node(name).filter(_ -> facts.isLeaving(node)).map(KubeNode::marks)))
         .map(marks ->
             facts
-                .recorded()
-                .flatMap(file -> file.node(node.name()))
-                .filter(before -> before.role() != node.role())
+                .recordedInOtherRole(node)
                 .map(before -> inOtherRole(before, marks))
                 .orElse(marks));
   }
@@ -83,7 +81,7 @@ public final class LabelChanges {
    *
    * @param before the file as it was last carried out: what it no longer says goes
    */
-  static List<String> changes(
+  public static List<String> changes(
       ClusterSpec spec, ClusterFacts facts, NodeSpec node, Optional<ClusterSpec> before) {
     KubernetesName name = spec.kubernetesName(node);
     Optional<KubeNode> known = facts.api().flatMap(api -> api.node(name));

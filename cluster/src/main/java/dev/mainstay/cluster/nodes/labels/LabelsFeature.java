@@ -70,11 +70,7 @@ public final class LabelsFeature implements Feature {
     // change.
     boolean isResumed =
         facts.hostMatches(node, host -> host.installed().hasFile(SavedLabels.PATH))
-            && facts
-                .recorded()
-                .flatMap(file -> file.node(node.name()))
-                .filter(before -> before.role() != node.role())
-                .isPresent();
+            && facts.recordedInOtherRole(node).isPresent();
     if (facts.changesRole(node) || isResumed) {
       Set<String> after = plan.after(API_AVAILABLE, SETTINGS_STORED);
       after.addAll(plan.draft().ids(node.name()));

@@ -31,8 +31,7 @@ public record SavedLabels(NodeSpec node) implements RunnableAction {
                     arguments.add(key + "=" + value);
                   }
                 }));
-    return new NodeScript(
-        node, "saving the node's labels", SCRIPT, arguments, StepContext.HOST_DEADLINE);
+    return new NodeScript(node, "saving the node's labels", SCRIPT, arguments);
   }
 
   @Override
@@ -55,13 +54,6 @@ public record SavedLabels(NodeSpec node) implements RunnableAction {
   }
 
   private String onHost(StepContext context, String action) throws InterruptedException {
-    return context
-        .remote()
-        .run(
-            node,
-            "restoring the node's labels",
-            SCRIPT,
-            List.of(action),
-            StepContext.HOST_DEADLINE);
+    return context.runOn(node, "restoring the node's labels", SCRIPT, List.of(action));
   }
 }

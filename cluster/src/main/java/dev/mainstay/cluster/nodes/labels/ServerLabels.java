@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.nodes.labels;
 
-import dev.mainstay.cluster.nodes.cloud.state.CloudNodes;
+import dev.mainstay.cluster.health.cloud.CloudNodes;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeSpec;
@@ -12,9 +12,9 @@ import java.util.Optional;
  * Gives the Node of a group the location of its server as its zone. The label follows a server that
  * is migrated, but never replaces a zone from the cluster file, a person or a cloud controller.
  */
-final class ServerLabels {
+public final class ServerLabels {
   /** The zone that Mainstay has set last. A label that differs from it was set by someone else. */
-  static final String LAST_ZONE = "mainstay.dev/zone";
+  public static final String LAST_ZONE = "mainstay.dev/zone";
 
   private ServerLabels() {}
 

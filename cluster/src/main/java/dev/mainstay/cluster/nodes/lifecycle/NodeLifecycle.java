@@ -23,9 +23,9 @@ import static dev.mainstay.cluster.pipeline.Milestone.SECOND_NODE_JOINED;
 import static dev.mainstay.cluster.pipeline.Milestone.SETTINGS_STORED;
 
 import dev.mainstay.cluster.certificates.PlanRenewal;
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
-import dev.mainstay.cluster.checks.cluster.SplitBrain;
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.health.ClusterHealth;
+import dev.mainstay.cluster.health.SplitBrain;
 import dev.mainstay.cluster.nodes.join.PlanJoins;
 import dev.mainstay.cluster.nodes.reconfigure.CloseStaleConnections;
 import dev.mainstay.cluster.nodes.reconfigure.PlanPermissions;

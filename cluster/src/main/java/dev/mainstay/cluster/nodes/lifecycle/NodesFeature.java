@@ -11,9 +11,9 @@ import static dev.mainstay.cluster.pipeline.Milestone.SETTINGS_STORED;
 import static dev.mainstay.cluster.pipeline.Milestone.WORKERS_JOINED;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.checks.cluster.StatusError;
 import dev.mainstay.cluster.etcd.members.Peers;
 import dev.mainstay.cluster.etcd.members.Quorum;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.nodes.drain.FindBlockingBudgets;
 import dev.mainstay.cluster.nodes.drain.FindLonePods;
 import dev.mainstay.cluster.nodes.join.PlanJoins;

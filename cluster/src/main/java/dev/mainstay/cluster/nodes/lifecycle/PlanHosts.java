@@ -7,22 +7,21 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.Source;
 import dev.mainstay.bundle.tools.ControllerProgram;
-import dev.mainstay.cluster.addons.helm.PlanCharts;
 import dev.mainstay.cluster.etcd.bucket.BucketAccess;
 import dev.mainstay.cluster.etcd.bucket.PlanBackups;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.HostService;
-import dev.mainstay.cluster.hosts.HostsBlock;
-import dev.mainstay.cluster.hosts.HostsFile;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.HostService;
+import dev.mainstay.cluster.facts.HostsBlock;
+import dev.mainstay.cluster.facts.HostsFile;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.hosts.delivery.AddonArtifacts;
 import dev.mainstay.cluster.hosts.delivery.DeliveryAction;
 import dev.mainstay.cluster.hosts.files.ConfigureHost;
 import dev.mainstay.cluster.hosts.files.HostDrift;
 import dev.mainstay.cluster.hosts.files.HostFiles;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
+import dev.mainstay.cluster.pipeline.AddonWork;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.pipeline.PlanInput;
 import dev.mainstay.cluster.plan.BundleImages;
@@ -30,6 +29,7 @@ import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.plan.WorkerTurns;
+import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.model.ClusterSpec;
@@ -97,7 +97,7 @@ public final class PlanHosts {
    */
   PlanHosts(PlanInput input, PlanDraft draft, List<NodeSpec> joining, Set<NodeName> upgraded) {
     // Releases that the plan does not change may need older images.
-    this.unpinsImages = input.get(PlanCharts.class).isComplete();
+    this.unpinsImages = AddonWork.of(input).isComplete();
     this.spec = input.spec();
     this.facts = input.facts();
     this.bundle = input.bundle();

@@ -1,9 +1,9 @@
 package dev.mainstay.cluster.nodes.reconfigure;
 
-import dev.mainstay.cluster.checks.cluster.NodeStartup;
-import dev.mainstay.cluster.hosts.Bindings;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.StaticPodState;
+import dev.mainstay.cluster.facts.Bindings;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.StaticPodState;
+import dev.mainstay.cluster.health.NodeStartup;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.kubeadm.ComponentFlags;
 import dev.mainstay.cluster.kubeadm.PodPatch;

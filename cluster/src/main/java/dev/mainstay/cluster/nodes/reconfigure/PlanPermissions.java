@@ -1,12 +1,11 @@
 package dev.mainstay.cluster.nodes.reconfigure;
 
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.steps.NodeScript;
-import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -48,8 +47,7 @@ public final class PlanPermissions {
             node,
             "setting file permissions",
             "nodes/reconfigure/restrict-files",
-            List.of(node.role().word(), needsEtcdUser(spec, node) ? "etcd" : "-"),
-            StepContext.HOST_DEADLINE);
+            List.of(node.role().word(), needsEtcdUser(spec, node) ? "etcd" : "-"));
     return facts
         .host(node.name())
         // A unit file that this plan restores gets the default mode.

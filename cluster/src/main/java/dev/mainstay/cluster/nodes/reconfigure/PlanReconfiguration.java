@@ -1,13 +1,12 @@
 package dev.mainstay.cluster.nodes.reconfigure;
 
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.nodes.join.JoinAction;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.steps.NodeScript;
-import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;
@@ -269,7 +268,6 @@ public final class PlanReconfiguration {
         worker,
         "pointing the kubelet to the cluster endpoint",
         "nodes/reconfigure/point-kubelet",
-        List.of("https://" + spec.endpoint()),
-        StepContext.HOST_DEADLINE);
+        List.of("https://" + spec.endpoint()));
   }
 }

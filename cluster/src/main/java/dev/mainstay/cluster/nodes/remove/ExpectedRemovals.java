@@ -2,10 +2,10 @@ package dev.mainstay.cluster.nodes.remove;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.checks.cluster.StatusError;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostsFile;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostsFile;
+import dev.mainstay.cluster.facts.Stage;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;

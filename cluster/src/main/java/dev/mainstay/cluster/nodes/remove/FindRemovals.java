@@ -2,8 +2,8 @@ package dev.mainstay.cluster.nodes.remove;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -33,8 +33,12 @@ import java.util.TreeSet;
  * Inspects the machines of the nodes to be removed: those that are no longer in the cluster file,
  * and those that {@code --replace} names. {@link ExpectedRemovals} determines which nodes these
  * are.
+ *
+ * @param logins the SSH logins of nodes that the file may no longer have; for others that of the
+ *     first master is tried
+ * @param retired the nodes that autopilot has replaced; their hosts and Node objects are left alone
  */
-public final class FindRemovals {
+public record FindRemovals(Observe observe, Map<NodeName, SshSpec> logins, Set<String> retired) {
 
   /**
    * The result of the inspection.
@@ -45,22 +49,9 @@ public final class FindRemovals {
    */
   public record Found(ClusterFacts facts, List<Problem> notes) {}
 
-  private final Observe observe;
-  private final Set<String> retired;
-  private final Map<NodeName, SshSpec> logins;
-
-  /**
-   * Prepares it.
-   *
-   * @param logins the SSH logins of nodes that the file may no longer have; for others that of the
-   *     first master is tried
-   * @param retired the nodes that autopilot has replaced; their hosts and Node objects are left
-   *     alone
-   */
-  public FindRemovals(Observe observe, Map<NodeName, SshSpec> logins, Set<String> retired) {
-    this.retired = Set.copyOf(retired);
-    this.observe = observe;
-    this.logins = Map.copyOf(logins);
+  public FindRemovals {
+    logins = Map.copyOf(logins);
+    retired = Set.copyOf(retired);
   }
 
   /**

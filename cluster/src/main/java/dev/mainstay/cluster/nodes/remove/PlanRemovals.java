@@ -6,8 +6,7 @@ import static java.util.stream.Collectors.toSet;
 
 import dev.mainstay.cluster.etcd.members.Peers;
 import dev.mainstay.cluster.etcd.members.Quorum;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.nodes.labels.SavedLabels;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -18,6 +17,7 @@ import dev.mainstay.cluster.observe.NodeRemoval.Cause;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterSpec;

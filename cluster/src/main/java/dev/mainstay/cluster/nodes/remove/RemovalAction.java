@@ -1,10 +1,10 @@
 package dev.mainstay.cluster.nodes.remove;
 
 import dev.mainstay.cluster.etcd.HandOverBackups;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.NodeIdentity;
 import dev.mainstay.cluster.nodes.drain.DrainNode;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;

@@ -4,11 +4,11 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.failover.FencingGuard;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.nodes.drain.DrainNode;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.proxy.ProxyConfig;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.engine.Apply.Progress;

@@ -1,8 +1,8 @@
 package dev.mainstay.cluster.nodes.remove;
 
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
@@ -13,13 +13,11 @@ import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.spares.InspectSpares;
 import dev.mainstay.cluster.spares.Spare;
-import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.Step;
-import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -60,10 +58,6 @@ public record ResetCluster(Hosts hosts, Clock clock) {
   public Reset plan(ClusterSpec spec) throws InterruptedException {
     return plan(
         spec, new Observe(hosts, clock).all(spec), new InspectSpares(hosts, clock).all(spec));
-  }
-
-  static Reset plan(ClusterSpec spec, ClusterFacts facts) {
-    return plan(spec, facts, List.of());
   }
 
   static Reset plan(ClusterSpec spec, ClusterFacts facts, List<Spare> spares) {
@@ -171,21 +165,14 @@ public record ResetCluster(Hosts hosts, Clock clock) {
         && host.network().hostsFile().generation() == 0;
   }
 
-  /** Carries the reset out; one result a host. */
-  public Map<Step<Action>, StepResult> run(
-      Reset reset, List<RunListener<Action>> listeners, StopSignal stop)
-      throws InterruptedException {
+  public StepRunner<Action> runner(StopSignal stop) {
     RemoteScripts remote = new RemoteScripts(hosts, stop);
-    return new Apply<Action>(
-            (step, progress) -> {
-              if (!(step.action() instanceof RemovalAction.Reset host)) {
-                throw new IllegalArgumentException(step.id());
-              }
-              return reset(remote, host);
-            },
-            listeners,
-            stop)
-        .run(reset.plan());
+    return (step, progress) -> {
+      if (!(step.action() instanceof RemovalAction.Reset host)) {
+        throw new IllegalArgumentException(step.id());
+      }
+      return reset(remote, host);
+    };
   }
 
   /** Gives one host back. */

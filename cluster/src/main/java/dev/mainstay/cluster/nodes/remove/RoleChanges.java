@@ -1,10 +1,11 @@
 package dev.mainstay.cluster.nodes.remove;
 
-import dev.mainstay.cluster.hosts.Bindings;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.NodeRuntime;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.Bindings;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.HostReport;
+import dev.mainstay.cluster.facts.NodeRuntime;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
@@ -91,11 +92,7 @@ public final class RoleChanges {
                 + " the cluster first.");
       }
       if (facts.unreachable().containsKey(node.name())
-          && facts
-              .recorded()
-              .flatMap(before -> before.node(node.name()))
-              .filter(before -> before.role() != node.role())
-              .isPresent()) {
+          && facts.recordedInOtherRole(node).isPresent()) {
         throw new Failure.Refused(
             NodeError.ROLE_CHANGE_NEEDS_HOST,
             "%s cannot become a %s, because its host is unreachable"
@@ -146,6 +143,7 @@ public final class RoleChanges {
             only(kept, installed.modes()),
             only(HOST_UNITS, installed.units()),
             false,
+            Set.of(),
             Set.of()),
         new HostFacts.Kubernetes(
             "", false, "", Optional.empty(), false, Optional.empty(), Optional.empty()),
@@ -163,7 +161,8 @@ public final class RoleChanges {
             Map.of(),
             Map.of()),
         host.settings(),
-        NodeRuntime.NONE);
+        NodeRuntime.NONE,
+        HostReport.EMPTY);
   }
 
   private static Map<String, String> only(Collection<String> keys, Map<String, String> all) {

@@ -2,15 +2,14 @@ package dev.mainstay.cluster.nodes.repair;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.NodeSetup;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.NodeSetup;
+import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.steps.NodeScript;
-import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Step;
@@ -126,8 +125,7 @@ public record LostFiles(NodeSpec node, List<String> restorable, List<String> oth
             "nodes/repair/restore-files",
             Stream.concat(
                     Stream.of(spec.kubernetesName(node).value(), address), restorable.stream())
-                .toList(),
-            StepContext.HOST_DEADLINE));
+                .toList()));
   }
 
   Optional<Problem> repairable() {

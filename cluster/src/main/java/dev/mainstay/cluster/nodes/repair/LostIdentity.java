@@ -2,9 +2,9 @@ package dev.mainstay.cluster.nodes.repair;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.Stage;
+import dev.mainstay.cluster.hosts.files.HostFiles;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ClusterSpec;
@@ -40,17 +40,7 @@ public final class LostIdentity {
       ClusterSpec spec, ClusterFacts facts, NodeSpec node, HostFacts host) {
     List<HostFile> lost = new ArrayList<>();
     if (host.identity().isEmpty()) {
-      facts
-          .clusterId()
-          .ifPresent(id ->
-              lost.add(
-                  new NodeIdentity(
-                          id,
-                          spec.name().value(),
-                          node.name().value(),
-                          node.role().word(),
-                          host.machine().machineId())
-                      .file()));
+      facts.clusterId().ifPresent(id -> lost.add(HostFiles.identity(spec, node, host, id)));
     }
     if (host.stage() == Stage.EMPTY) {
       lost.add(new HostFile(STAGE, "644", Stage.PROVISIONED.word()));

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.nodes.settings;
 
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.remote.KeyedLines;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -171,7 +172,7 @@ final class AddonEdits {
   }
 
   private static String title(JsonNode object) {
-    return object.path("kind").asString("") + " " + object.at("/metadata/name").asString("");
+    return object.path("kind").asString("") + " " + Fields.name(object);
   }
 
   private static JsonNode yaml(JsonNode text) {

@@ -4,7 +4,6 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -24,14 +23,8 @@ import java.util.TreeSet;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Finds the hand edits of CoreDNS and kube-proxy that a plan would overwrite. Changes nothing. */
-public final class FindLostEdits {
+public record FindLostEdits(Hosts hosts) {
   private static final Duration DEADLINE = Duration.ofMinutes(1);
-
-  private final RemoteScripts remote;
-
-  public FindLostEdits(Hosts hosts) {
-    this.remote = new RemoteScripts(hosts);
-  }
 
   /** The add-ons that {@code action} generates again, by the names that kubeadm uses. */
   public static List<String> overwrittenBy(Action action) {
@@ -45,7 +38,7 @@ public final class FindLostEdits {
   public List<Problem> find(
       ClusterSpec spec, ClusterFacts facts, KubeadmConfig.HostTraits traits, Set<String> addons)
       throws InterruptedException {
-    List<NodeSpec> masters = Observe.ready(spec, facts.hosts());
+    List<NodeSpec> masters = facts.readyMasters(spec);
     if (addons.isEmpty() || masters.isEmpty()) {
       return List.of();
     }
@@ -56,13 +49,14 @@ public final class FindLostEdits {
     String output;
     try {
       output =
-          remote.feed(
-              masters.getFirst(),
-              "reading the add-ons",
-              "nodes/settings/edits",
-              Secret.of(KubeadmConfig.ofKubeProxy(before, masters.getFirst(), traits)),
-              arguments,
-              DEADLINE);
+          new RemoteScripts(hosts)
+              .feed(
+                  masters.getFirst(),
+                  "reading the add-ons",
+                  "nodes/settings/edits",
+                  Secret.of(KubeadmConfig.ofKubeProxy(before, masters.getFirst(), traits)),
+                  arguments,
+                  DEADLINE);
     } catch (Failure failed) {
       Failure unchecked =
           new Failure.Failed(

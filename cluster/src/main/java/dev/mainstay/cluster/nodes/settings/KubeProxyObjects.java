@@ -2,7 +2,7 @@ package dev.mainstay.cluster.nodes.settings;
 
 import dev.mainstay.cluster.api.ApiResponses;
 import dev.mainstay.cluster.api.KubeObject;
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.objects.ConfigValues;
 import dev.mainstay.cluster.objects.LiveObject;
 import dev.mainstay.cluster.observe.ClusterApi;

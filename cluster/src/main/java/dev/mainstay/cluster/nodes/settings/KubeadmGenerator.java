@@ -2,15 +2,13 @@ package dev.mainstay.cluster.nodes.settings;
 
 import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.api.Manifests;
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
-import dev.mainstay.model.NodeSpec;
-import dev.mainstay.ssh.Secret;
 import java.util.Comparator;
 import java.util.List;
 
@@ -36,12 +34,9 @@ public record KubeadmGenerator(StepContext context) {
 
   private String run(String doing, String script, List<String> arguments)
       throws InterruptedException {
-    NodeSpec master = context.controlPlane().readyMaster();
-    String configuration =
-        KubeadmConfig.ofAll(applied(context.spec(), context.facts()), master, context.traits());
-    return context
-        .remote()
-        .feed(master, doing, script, Secret.of(configuration), arguments, StepContext.API_DEADLINE);
+    ClusterSpec applied = applied(context.spec(), context.facts());
+    return context.feedMaster(
+        doing, script, master -> KubeadmConfig.ofAll(applied, master, context.traits()), arguments);
   }
 
   static ClusterSpec applied(ClusterSpec spec, ClusterFacts facts) {

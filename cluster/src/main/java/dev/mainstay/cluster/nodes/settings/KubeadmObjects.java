@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponses;
 import dev.mainstay.cluster.api.KubeObject;
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.objects.ConfigValues;
 import dev.mainstay.cluster.objects.LiveObject;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -126,8 +126,7 @@ public final class KubeadmObjects implements ObjectGroup {
           .api("storing the cluster's settings")
           .write(
               settings.stream()
-                  .map(map ->
-                      ApiRequest.patch(LiveObject.read(map).path(), "merge-patch+json", map.tree()))
+                  .map(map -> ApiRequest.merge(LiveObject.read(map).path(), map.tree()))
                   .toList());
       new KubeadmGenerator(context)
           .storeSettings(

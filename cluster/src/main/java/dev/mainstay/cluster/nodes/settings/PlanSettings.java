@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.nodes.settings;
 
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.Stored;
 import dev.mainstay.cluster.observe.ClusterFacts;
@@ -65,9 +65,7 @@ public record PlanSettings(ClusterSpec spec, ClusterFacts facts, PlanDraft draft
    */
   public void uploadSettings(Set<String> after, boolean upgrades, boolean apiComesBack) {
     Optional<ClusterSpec> recorded = facts.recorded();
-    if (recorded.isEmpty() && !apiComesBack && hasSettingsStored()) {
-      return;
-    }
+
     boolean isOlder =
         !upgrades && recorded.filter(it -> !it.kubernetes().equals(spec.kubernetes())).isPresent();
     if (!isOlder && !apiComesBack && hasSettingsStored()) {

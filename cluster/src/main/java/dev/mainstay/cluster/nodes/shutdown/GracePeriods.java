@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.nodes.shutdown;
 
-import dev.mainstay.cluster.hosts.KubeletDefaults;
+import dev.mainstay.cluster.facts.KubeletDefaults;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.nodes.shutdown;
 
-import dev.mainstay.cluster.hosts.HostService;
+import dev.mainstay.cluster.facts.HostService;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;

@@ -27,12 +27,9 @@ public record FindRemovedApis(Hosts hosts) {
   public List<Problem> find(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
     List<NodeSpec> masters =
         spec.masters().stream()
+            .filter(facts::isReady)
             .filter(master ->
-                facts
-                    .host(master.name())
-                    .filter(host -> host.kubernetes().ready())
-                    .filter(host -> UpgradePath.isBehind(host, spec.kubernetes()))
-                    .isPresent())
+                facts.hostMatches(master, host -> UpgradePath.isBehind(host, spec.kubernetes())))
             .toList();
     return FanOut.map(masters, WINDOW, master -> ask(master, spec.kubernetes())).stream()
         .flatMap(List::stream)

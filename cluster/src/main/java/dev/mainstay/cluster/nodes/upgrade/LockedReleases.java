@@ -1,6 +1,6 @@
 package dev.mainstay.cluster.nodes.upgrade;
 
-import dev.mainstay.cluster.hosts.ProvisionError;
+import dev.mainstay.cluster.facts.ProvisionError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;

@@ -5,11 +5,11 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.HostSettings;
-import dev.mainstay.cluster.hosts.KubeletSettings;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.HostSettings;
+import dev.mainstay.cluster.facts.KubeletSettings;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.plan.Action;
@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -80,16 +81,11 @@ public final class PlanUpgrade {
     this.before = facts.recorded();
     this.upgraded =
         spec.nodes().stream()
+            // one whose join did not end joins anew
+            .filter(node -> facts.isProvisioned(node) || node.isMaster())
+            .filter(node ->
+                facts.hostMatches(node, host -> UpgradePath.isBehind(host, spec.kubernetes())))
             .map(NodeSpec::name)
-            .filter(name ->
-                facts
-                    .host(name)
-                    // one whose join did not end joins anew
-                    .filter(host ->
-                        host.isProvisioned()
-                            || spec.node(name).filter(NodeSpec::isMaster).isPresent())
-                    .map(host -> UpgradePath.isBehind(host, spec.kubernetes()))
-                    .orElse(false))
             .collect(Collectors.toUnmodifiableSet());
   }
 
@@ -186,59 +182,54 @@ public final class PlanUpgrade {
    * @param ready the steps after which all hosts have what they need and all masters serve
    */
   public void plan(Set<String> ready) {
-    Set<String> previous = ready;
-    List<NodeSpec> masters =
-        spec.masters().stream()
-            .filter(master -> upgraded.contains(master.name()))
-            .sorted(facts.restartOrder(spec))
-            .toList();
+    List<NodeSpec> nodes = inRestartOrder(upgraded);
+    List<NodeSpec> masters = nodes.stream().filter(NodeSpec::isMaster).toList();
     // without any that answers there is one from before this upgrade began
     boolean answers =
         spec.masters().stream().anyMatch(facts::isReady)
             || facts.hostsOf(masters).noneMatch(host -> host.traces().isInUpgrade());
-    if (!masters.isEmpty() && answers) {
-      previous = Set.of(snapshot(ready));
-    }
-    Set<String> prepared = new HashSet<>(previous);
+    Set<String> prepared =
+        new HashSet<>(!masters.isEmpty() && answers ? Set.of(snapshot(ready)) : ready);
     // one that a run left half upgraded waits for nobody; each does the same when its turn comes
     if (facts.hostsOf(masters).noneMatch(host -> host.traces().isInUpgrade())) {
       masters.stream()
           .filter(facts::isReady)
           .forEach(master -> prepared.add(prepare(master, ready)));
     }
-    previous = Set.copyOf(prepared);
-    for (NodeSpec master : masters) {
-      previous =
-          Set.of(
-              draft.add(
-                  MASTERS,
-                  master,
-                  StepReason.VERSION_DIFFERS,
-                  versions(master)
-                      + ": "
-                      + around(master, "restart the control plane and the kubelet")
-                      + (master.equals(masters.getLast())
-                          ? "; then upgrade CoreDNS"
-                              + (spec.network().hasKubeProxy() ? " and kube-proxy" : "")
-                          : ""),
-                  disruption(master),
-                  previous,
-                  new UpgradeAction.UpgradeMaster(
-                      master, binaries(master), drains.patience(master))));
-    }
-    addInWindow(
-        spec.workers().stream().filter(worker -> upgraded.contains(worker.name())).toList(),
-        previous,
-        (worker, after) ->
-            draft.add(
-                WORKERS,
-                worker,
-                StepReason.VERSION_DIFFERS,
-                versions(worker) + ": " + around(worker, "restart the kubelet"),
-                Disruption.NODE,
-                after,
-                new UpgradeAction.UpgradeWorker(
-                    worker, binaries(worker), drains.patience(worker))));
+    addInTurns(
+        nodes,
+        Set.copyOf(prepared),
+        (node, after) ->
+            node.isMaster()
+                ? upgradeMaster(node, node.equals(masters.getLast()), after)
+                : upgradeWorker(node, after));
+  }
+
+  private String upgradeMaster(NodeSpec master, boolean isLast, Set<String> after) {
+    String addons =
+        "; then upgrade CoreDNS" + (spec.network().hasKubeProxy() ? " and kube-proxy" : "");
+    return draft.add(
+        MASTERS,
+        master,
+        StepReason.VERSION_DIFFERS,
+        versions(master)
+            + ": "
+            + around(master, "restart the control plane and the kubelet")
+            + (isLast ? addons : ""),
+        disruption(master),
+        after,
+        new UpgradeAction.UpgradeMaster(master, binaries(master), drains.patience(master)));
+  }
+
+  private String upgradeWorker(NodeSpec worker, Set<String> after) {
+    return draft.add(
+        WORKERS,
+        worker,
+        StepReason.VERSION_DIFFERS,
+        versions(worker) + ": " + around(worker, "restart the kubelet"),
+        Disruption.NODE,
+        after,
+        new UpgradeAction.UpgradeWorker(worker, binaries(worker), drains.patience(worker)));
   }
 
   /**
@@ -248,20 +239,14 @@ public final class PlanUpgrade {
    * @param prepared the steps after which a node's host has its files
    */
   public void configureKubelets(Set<String> ready, Function<NodeSpec, Set<String>> prepared) {
-    Adding adding =
+    BiFunction<NodeSpec, Set<String>, String> adding =
         (node, after) -> {
           // which settings are the host's own is written there before
           Set<String> all = new HashSet<>(after);
           all.addAll(prepared.apply(node));
           return configure(node, all);
         };
-    Set<String> previous = ready;
-    for (NodeSpec master : spec.masters()) {
-      if (hasOtherSettings(master)) {
-        previous = Set.of(adding.add(master, previous));
-      }
-    }
-    addInWindow(spec.workers().stream().filter(this::hasOtherSettings).toList(), previous, adding);
+    addInTurns(spec.nodes().stream().filter(this::hasOtherSettings).toList(), ready, adding);
   }
 
   /**
@@ -270,16 +255,14 @@ public final class PlanUpgrade {
    * @param ready the steps that the first of them waits for
    */
   public void reboot(Set<NodeName> names, Set<String> ready) {
-    Set<String> previous = ready;
-    for (NodeSpec master : spec.masters().stream().sorted(facts.restartOrder(spec)).toList()) {
-      if (names.contains(master.name())) {
-        previous = Set.of(reboot(master, previous));
-      }
-    }
-    addInWindow(
-        spec.workers().stream().filter(worker -> names.contains(worker.name())).toList(),
-        previous,
-        this::reboot);
+    addInTurns(inRestartOrder(names), ready, this::reboot);
+  }
+
+  private List<NodeSpec> inRestartOrder(Set<NodeName> names) {
+    return Stream.concat(
+            spec.masters().stream().sorted(facts.restartOrder(spec)), spec.workers().stream())
+        .filter(node -> names.contains(node.name()))
+        .toList();
   }
 
   private String reboot(NodeSpec node, Set<String> after) {
@@ -296,24 +279,19 @@ public final class PlanUpgrade {
   /** Adds steps that update the operating systems of {@code names} in sequence, masters first. */
   public void updateOs(Set<NodeName> names, Set<String> ready) {
     Set<String> previous = ready;
-    for (NodeSpec node :
-        Stream.concat(
-                spec.masters().stream().sorted(facts.restartOrder(spec)), spec.workers().stream())
-            .toList()) {
-      if (names.contains(node.name())) {
-        previous =
-            Set.of(
-                draft.add(
-                    OS_UPDATES,
-                    node,
-                    StepReason.OS_UPDATE_ASKED,
-                    "refresh the package lists; only if updates or a reboot are pending: "
-                        + around(node, "remove old kernels, install the updates, reboot if needed")
-                        + "; wait until the cluster is healthy",
-                    disruption(node),
-                    previous,
-                    new UpgradeAction.UpdateOs(node, drains.patience(node))));
-      }
+    for (NodeSpec node : inRestartOrder(names)) {
+      previous =
+          Set.of(
+              draft.add(
+                  OS_UPDATES,
+                  node,
+                  StepReason.OS_UPDATE_ASKED,
+                  "refresh the package lists; only if updates or a reboot are pending: "
+                      + around(node, "remove old kernels, install the updates, reboot if needed")
+                      + "; wait until the cluster is healthy",
+                  disruption(node),
+                  previous,
+                  new UpgradeAction.UpdateOs(node, drains.patience(node))));
     }
   }
 
@@ -399,16 +377,17 @@ public final class PlanUpgrade {
     return before.map(recorded -> recorded.settingsOf(node.name()).kubelet());
   }
 
-  /** Adds the step for a node, with the steps that it depends on. */
-  private interface Adding {
-    String add(NodeSpec node, Set<String> after);
-  }
-
-  private void addInWindow(List<NodeSpec> workers, Set<String> ready, Adding adding) {
-    WorkerTurns turns = new WorkerTurns(spec, facts, workers::contains);
-    for (NodeSpec worker : workers) {
+  /** Adds a step for one master after the other, and then for the workers in a sliding window. */
+  private void addInTurns(
+      List<NodeSpec> nodes, Set<String> ready, BiFunction<NodeSpec, Set<String>, String> adding) {
+    Set<String> previous = ready;
+    for (NodeSpec master : nodes.stream().filter(NodeSpec::isMaster).toList()) {
+      previous = Set.of(adding.apply(master, previous));
+    }
+    WorkerTurns turns = new WorkerTurns(spec, facts, nodes::contains);
+    for (NodeSpec worker : nodes.stream().filter(node -> !node.isMaster()).toList()) {
       Set<String> before = turns.before();
-      turns.add(adding.add(worker, before.isEmpty() ? ready : before));
+      turns.add(adding.apply(worker, before.isEmpty() ? previous : before));
     }
   }
 

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.nodes.upgrade;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.hosts.HostFacts;
+import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -54,12 +54,9 @@ public record Reboots(Set<NodeName> nodes, List<NodeName> waiting) {
     }
     List<NodeName> wanting =
         spec.nodes().stream()
+            .filter(facts::isProvisioned)
+            .filter(node -> facts.hostMatches(node, host -> host.os().wantsReboot()))
             .map(NodeSpec::name)
-            .filter(name ->
-                facts
-                    .host(name)
-                    .filter(host -> host.isProvisioned() && host.os().wantsReboot())
-                    .isPresent())
             .toList();
     Set<NodeName> nodes = new HashSet<>(named);
     if (required) {

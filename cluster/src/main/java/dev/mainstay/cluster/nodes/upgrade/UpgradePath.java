@@ -2,8 +2,8 @@ package dev.mainstay.cluster.nodes.upgrade;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;

@@ -3,8 +3,8 @@ package dev.mainstay.cluster.nodes.upgrade;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.bundle.Artifact;
+import dev.mainstay.cluster.facts.KubeletSettings;
 import dev.mainstay.cluster.failover.FencingGuard;
-import dev.mainstay.cluster.hosts.KubeletSettings;
 import dev.mainstay.cluster.kubeadm.ApiServerSettings;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.lock.Relock;
@@ -74,7 +74,7 @@ final class UpgradeSteps {
     this.others = new OtherMasters(context.spec(), context.facts(), context.remote());
     this.drainNode = drainNode;
     this.lock = context.lock();
-    this.health = new VerifyCluster(spec, context.facts(), remote, controlPlane, context.observe());
+    this.health = context.verification();
   }
 
   /** Carries {@code upgrade} out; false where its effect held already. */

@@ -11,16 +11,16 @@ probe() (
   for node; do paths+=("/api/v1/nodes/$node/proxy/healthz"); done
   queue_gets /version "${paths[@]}"
   fetch_responses $seconds 2> /dev/null
-  while read -r request status _; do statuses[request]=$status; done < results
+  while read -r request status _; do statuses[request]=$status; done < "$work.results"
   # If the API server itself does not respond, that is reported elsewhere.
   [ "${statuses[1]:-}" = 200 ] || exit 0
   for node; do
     number=$((number + 1))
     case ${statuses[number]:-} in
       200 | 404) continue ;;
-      '') [ -e $number.error ] || continue ;; # the request was not sent
+      '') [ -e "$work.$number.error" ] || continue ;; # the request was not sent
     esac
-    message=$(cat $number $number.error 2> /dev/null | sed -n 's/\\"//g; s/.*"message": *"\([^"]*\)".*/\1/p; s/^Error from server[^:]*: //p' | head -n 1)
+    message=$(cat "$work.$number"{,.error} 2> /dev/null | sed -n 's/\\"//g; s/.*"message": *"\([^"]*\)".*/\1/p; s/^Error from server[^:]*: //p' | head -n 1)
     echo "unreachable-kubelet $node ${message:-no response within $seconds seconds}"
   done
 )

@@ -1,6 +1,7 @@
 # Reports what pods need from this node, as NodeInspection reads it. Changes nothing.
-# $1: flannel's backend, or "-" for another pod network. The other arguments are the cluster's pod ranges.
-# Needs: checks/pods/leases
+# $1: how many pods with a plain network are wanted. $2: flannel's backend, or "-" for another pod network. The other arguments are the
+# cluster's pod ranges.
+# Needs: checks/pods/leases processes report
 set +e
 shopt -s nullglob
 
@@ -22,52 +23,57 @@ has_plain_network() {
 
 # Reports the oldest pods, which are the least likely to exit during a probe, and those of CoreDNS.
 report_pods() {
-  local results=(/var/lib/cni/results/*-eth0) created file id pid result tried=0 plain newest=0
-  [ ${#results[@]} != 0 ] || return
-  while read -r created file; do
-    id=${file%-eth0} id=${id##*-} pid='' result=''
+  local wanted=$1 file id pid text age ages=() pods=() pod tried=0 plain
+  for file in /var/lib/cni/results/*-eth0; do
+    id=${file%-eth0} id=${id##*-} pid=''
     read -r pid < "$tasks/$id/init.pid"
-    read -r result < "$file"
-    [ -n "$pid" ] && [ -d "/proc/$pid" ] || continue
-    newest=$created plain=no
-    [ $((tried++)) -lt 4 ] || [[ $result = *'"coredns-'* ]] || continue
-    ! has_plain_network "$pid" "$id" || plain=yes
-    echo "pod $pid $plain $result"
-  done < <(stat -c '%Y %n' "${results[@]}" | sort -n)
-  echo "last-start $newest"
+    find_age "$pid" || continue
+    ages[age < 0 ? 0 : age]=$age
+    # Bash lists an array in the order of its indexes.
+    pods[(2 ** 32 - age) * 2 ** 22 + pid]="$pid $id $file"
+  done
+  for pod in "${pods[@]}"; do
+    pid=${pod%% *} pod=${pod#* } plain=no
+    read_text "${pod#* }" || continue
+    [ $((tried++)) -lt 4 ] || [[ $text =~ \"coredns- ]] || continue
+    [ "$wanted" = 0 ] || ! has_plain_network "$pid" "${pod%% *}" || plain=yes wanted=$((wanted - 1))
+    echo "pod $pid $plain $text"
+  done
+  for age in "${ages[@]::1}"; do echo "last-start $((EPOCHSECONDS - age))"; done
 }
 
+# Sends the file from which pods get their nameservers.
 report_dns() {
-  awk '
-    /^[a-z]/ {key = $1}
-    {gsub(/["\047]/, "")}
-    key == "clusterDNS:" && $1 == "-" {print "cluster-dns " $2}
-    $1 == "resolvConf:" {file = $2}
-    END {while ((getline < (file ? file : "/etc/resolv.conf")) > 0) if ($1 == "nameserver") print "nameserver " $2}
-  ' /var/lib/kubelet/config.yaml
+  local text file=/etc/resolv.conf
+  read_text /var/lib/kubelet/config.yaml
+  [[ ! $'\n'$text =~ $'\nresolvConf:'\ *[\"\']?(/[^\"\'$'\n']*) ]] || file=${BASH_REMATCH[1]}
+  ! read_text "$file" || say_text resolv.conf "$text"
 }
 
-# Prints "entries COUNT KIND" for the lines of a command that contain $2. $1: their kind.
+# Prints "entries COUNT KIND" for the lines of the text $3 that contain $2. $1: their kind.
 count_entries() {
   local lines line count=0
-  lines=$("${@:3}") || return
-  while read -r line; do [[ $line != *"$2"* ]] || count=$((count + 1)); done <<< "$lines"
+  split_lines "$3"
+  for line in "${lines[@]}"; do [[ $line != *"$2"* ]] || count=$((count + 1)); done
   echo "entries $count $1"
 }
 
 report_flannel() {
-  local range family tunnel mac configuration=''
-  echo "flannel-age $(ps -o etimes= -C flanneld)"
+  local range family tunnel mac entries configuration=''
+  print_ages flannel-age flanneld
   read -r -d '' configuration < /etc/cni/net.d/00-mainstay-flannel.conflist
   echo "cni ${configuration//$'\n'/ }"
   [ ! -s /run/flannel/subnet.env ] || echo "subnet yes"
   for range in "${@:2}"; do
     case $range in *:*) family=6 tunnel=flannel-v6.1 ;; *) family=4 tunnel=flannel.1 ;; esac
-    count_entries "IPv$family routes" ' via ' ip -$family route show root "$range"
-    [ "$1" = vxlan ] || continue
-    ! read -r mac < /sys/class/net/$tunnel/address || echo "tunnel $tunnel $mac"
-    count_entries "neighbor entries on $tunnel" PERMANENT ip -$family neighbor show dev $tunnel
-    count_entries "forwarding entries on $tunnel" 'dst ' bridge fdb show dev $tunnel
+    mac='' entries="route show root $range"
+    [ "$1" != vxlan ] || ! read -r mac < /sys/class/net/$tunnel/address || entries+=$'\n'"neighbor show dev $tunnel"
+    entries=$(ip -$family -batch - <<< "$entries") || continue
+    count_entries "IPv$family routes" ' via ' "$entries"
+    [ -n "$mac" ] || continue
+    echo "tunnel $tunnel $mac"
+    count_entries "neighbor entries on $tunnel" PERMANENT "$entries"
+    ! entries=$(bridge fdb show dev $tunnel) || count_entries "forwarding entries on $tunnel" 'dst ' "$entries"
   done
   local reserved=("$leases"/[0-9]*.*)
   echo "reserved ${#reserved[@]}"
@@ -75,20 +81,24 @@ report_flannel() {
 }
 
 report_kube_proxy() {
+  local text='' lines line
   exec 7<> /dev/tcp/127.0.0.1/10249 || exec 7<> /dev/tcp/::1/10249 || {
-    echo "proxy-without-metrics $(ps -o etimes= -C kube-proxy)"
+    echo "proxy-without-metrics 0"
+    print_ages proxy-without-metrics kube-proxy
     return
   }
   printf %s $'GET /metrics HTTP/1.0\r\n\r\n' >&7
-  timeout 3 sed -n 's/^kubeproxy_sync_proxy_rules_last_/proxy /p' <&7
-  [ $? != 124 ] || echo "proxy-frozen yes"
+  read -r -t 3 -N 10000000 -u 7 text
+  [ $? -le 128 ] || echo "proxy-frozen yes"
+  split_lines "$text"
+  for line in "${lines[@]}"; do [[ $line != kubeproxy_sync_proxy_rules_last_* ]] || echo "proxy ${line#*_last_}"; done
 }
 
 {
   report_read_only
-  report_pods
+  report_pods "$1"
   report_dns
-  [ "$1" = - ] || report_flannel "$@"
+  [ "$2" = - ] || report_flannel "${@:2}"
   report_kube_proxy
 } 2> /dev/null
 echo "end ok"

@@ -1,6 +1,7 @@
 # Sends probes in parallel, for at most $1 seconds. Changes nothing. Each other argument is "PID PROBE...": a process
 # whose network namespace sends the probes, and the probes as "ID,KIND,ADDRESS,DATA". Probe.Kind describes the kinds.
 # Prints "ID sent", and unless the probe times out, "ID passed" or "ID failed REASON".
+# Needs: time-limit
 set +e
 export curl=$tools/libexec/curl
 
@@ -11,9 +12,9 @@ probe_reach() {
 probe_connect() { : > "/dev/tcp/$1/$2"; }
 probe_dns() {
   local header flags
-  # dd writes the query as one datagram, which the base64 of uutils does not.
+  # dd writes the query as one datagram, which bash does not.
   # The fourth byte of the response ends with the response code.
-  { base64 -d <<< "$2" | dd bs=512 count=1 iflag=fullblock status=none >&3 && read -r -N 4 -u 3 header; } \
+  { printf %b "$2" | dd bs=512 count=1 iflag=fullblock status=none >&3 && read -r -N 4 -u 3 header; } \
     3<> "/dev/udp/$1/53" || return
   printf -v flags %d "'${header:3}"
   case $((flags & 15)) in 0) return 0 ;; 2) echo SERVFAIL ;; 3) echo NXDOMAIN ;; *) echo REFUSED ;; esac
@@ -50,6 +51,6 @@ set -f
 program="$(declare -f probe_{reach,connect,dns,echo,api} send_all)"'; send_all "$@"'
 for source in "${@:2}"; do
   # shellcheck disable=SC2086  # words
-  timeout "$1" nsenter -t "${source%% *}" -n bash -c "$program" - $source 2> /dev/null &
+  with_time_limit "$1" nsenter -t "${source%% *}" -n bash -c "$program" - $source 2> /dev/null &
 done
 wait

@@ -1,5 +1,5 @@
 # Keeps the cluster's endpoint after the restore of a snapshot from before the adoption. $1: its URL. $2: the version of the nodes.
-# Needs: adoption/endpoint adoption/plain step-lock
+# Needs: kubeadm/endpoint kubeadm/plain step-lock
 one_at_a_time
 endpoint=$1
 await "the API server on this master is not ready" kubectl_plain -n kube-system get configmap kubeadm-config

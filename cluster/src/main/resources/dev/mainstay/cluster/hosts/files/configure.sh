@@ -2,7 +2,7 @@
 # place, because containers have it mounted by inode; $2 is the sha256 that it must have before. $3: reload-proxy, -, or
 # first-master if a later step starts the node controller.
 # Then the addresses that nodes had before: connections to and from them are dead and would be waited for.
-# Needs: address-change digest failover/remove hosts/delivery/archives files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins network/firewall/remove node nodes/shutdown/logind proxy step-lock volumes/backup/remove
+# Needs: address-change digest failover/remove hosts/delivery/archives files hosts-file input leftovers ownership hosts/containerd/containerd hosts/containerd/drop-ins network/firewall/remove node nodes/shutdown/logind proxy step-lock hosts/remove-volume-backup
 take_input "$1"
 one_at_a_time
 mkdir -p /var/lib/mainstay

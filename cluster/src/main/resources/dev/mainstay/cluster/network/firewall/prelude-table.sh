@@ -1,6 +1,7 @@
 # Inspects the firewall's table.
+# Needs: time-limit
 firewall_state=/run/mainstay/firewall
-list_firewall() { timeout 10 nft list table inet mainstay-firewall 2>&1; }
+list_firewall() { with_time_limit 10 nft list table inet mainstay-firewall 2>&1; }
 # Prints how the rules in the kernel differ from those that were loaded last: "missing", "changed", "unknown" or nothing.
 firewall_difference() {
   local live

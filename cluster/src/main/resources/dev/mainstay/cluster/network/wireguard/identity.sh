@@ -1,5 +1,5 @@
 # Starts the tunnel, and prints this host's public key and addresses. With $1 = flannel, it first waits until flannel has chosen its own.
-# Needs: observe/network network/wireguard/load
+# Needs: observe/network network/wireguard/load network/wireguard/report
 [ -x "$wireguard_programs/wg" ] || die "the WireGuard tools are missing, because the control machine could not download them"
 while [ "$1" = flannel ] && [ ! -e /run/flannel/subnet.env ] && [ $SECONDS -lt 45 ]; do sleep 0.2; done
 load_wireguard

@@ -1,4 +1,5 @@
 # Inspects the WireGuard tunnel under flannel's VXLAN.
+# Needs: texts time-limit
 wireguard=flannel.wg wireguard_port=7447 wireguard_table=7447 wireguard_programs=${tools%/*}/wireguard/bin
 wireguard_peers=/etc/mainstay/wireguard-peers wireguard_state=/run/mainstay/wireguard
 wg() { "$wireguard_programs/wg" "$@"; }
@@ -6,38 +7,39 @@ wg() { "$wireguard_programs/wg" "$@"; }
 read_wireguard_mode() {
   { read -r mode < /etc/mainstay/wireguard-mode; } 2> /dev/null || mode=require
 }
+# Sets $device to the private key, the public key and the port of the running tunnel. Sets $allowed and $handshakes by the peers' keys.
+read_tunnel() {
+  local - IFS=$'\t' lines line
+  set -f
+  device=()
+  declare -gA allowed=() handshakes=()
+  split_lines "$(wg show $wireguard dump 2> /dev/null || true)"
+  for line in "${lines[@]}"; do
+    # shellcheck disable=SC2086  # fields
+    set -- $line
+    if [ $# -lt 5 ]; then device=("$@"); else allowed[$1]=$4 handshakes[$1]=$5; fi
+  done
+}
 # Prints what the service has configured in the kernel, without the private key, and without anything that changes by itself.
-list_wireguard() {
-  local family
+print_tunnel() (
+  rules=$(with_time_limit 10 nft -t list table inet mainstay-wireguard) || true
   # Newer versions count the elements of a set in a comment.
-  timeout 10 nft -t list table inet mainstay-wireguard | sed 's/[[:space:]]*# count.*//'
-  # A kernel may lack IPv6.
-  for family in -4 -6; do
+  while [[ $rules =~ [[:blank:]]*'# count'[^$'\n']* ]]; do rules=${rules/"${BASH_REMATCH[0]}"/}; done
+  echo "$rules"
+  networks=''
+  # shellcheck source=/dev/null
+  . /etc/mainstay/wireguard.env || true
+  for network in $networks; do
+    if [[ $network = *:* ]]; then family=-6; else family=-4; fi
     printf '%s\n' "rule show priority "{47,48,32740,32741} "route show table $wireguard_table" | ip $family -force -batch - || true
   done
-  wg show $wireguard dump | awk 'NR == 1 {print $2, $3} NR > 1 {print $1, $4 | "sort"}'
-} 2>&1
-is_wireguard_intact() { [ -f $wireguard_state.listed ] && [ "$(list_wireguard)" = "$(< $wireguard_state.listed)" ]; }
-# Prints this host's public key, and the addresses from which flannel sends.
-report_wireguard_identity() {
-  [ ! -s /etc/mainstay/wireguard.key ] || key=$(wg pubkey 2> /dev/null < /etc/mainstay/wireguard.key) || true
-  echo "wireguard-key ${key:-}"
-  ip -o -d link show type vxlan | sed -n 's/^[0-9]*: flannel[^ ]* .* local \([0-9a-f.:]*\) .*/flannel-address \1/p'
-}
-# Prints what TunnelState reads.
-report_wireguard() {
-  local mode key=''
-  # If only the script counted, an encrypted cluster could look like one that sends clear text.
-  [ -f /etc/mainstay/wireguard.sh ] || [ -f /etc/systemd/system/mainstay-wireguard.service ] || return 0
-  read_wireguard_mode
-  echo "wireguard-mode $mode"
-  report_wireguard_identity
-  # The service may be loading a change.
-  is_wireguard_intact || { flock -s -w 2 5 && is_wireguard_intact; } 2> /dev/null 5< $wireguard_state.lock || echo "wireguard-down 1"
-  # With a keepalive, a handshake follows the last one within three minutes.
-  [ ! -f $wireguard_peers ] || wg show $wireguard latest-handshakes 2> /dev/null | awk -v own="$key" -v since=$((EPOCHSECONDS - 180)) '
-    FILENAME == "-" {if ($2 < since) silent[$1]; next}
-    FNR == 1 {print "wireguard-generation " $2; next}
-    $2 == own {print "wireguard-entry " $0}
-    $2 in silent {print "wireguard-silent " $1}' - $wireguard_peers
-} 2> /dev/null
+  echo "${device[1]:-} ${device[2]:-} ${#allowed[@]}"
+  # wireguard-go lists its peers in a random order.
+  if [ -f $wireguard_peers ]; then
+    while read -r _ key _; do echo "${allowed[${key:--}]:-}"; done < $wireguard_peers
+  else
+    for key in "${!allowed[@]}"; do echo "$key ${allowed[$key]}"; done | sort
+  fi
+) 2>&1
+list_wireguard() { read_tunnel && print_tunnel; }
+is_wireguard_intact() { read_tunnel && [ -f $wireguard_state.listed ] && [ "$(print_tunnel)" = "$(< $wireguard_state.listed)" ]; }

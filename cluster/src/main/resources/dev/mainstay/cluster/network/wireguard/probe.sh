@@ -1,6 +1,6 @@
 # Sends a datagram through the tunnel to flannel's port on every peer. Then prints "heard ADDRESS" for each sender whose datagram has
 # arrived here within ten minutes, and the state of the tunnel. It needs the mode standby. $@: this host's addresses.
-# Needs: network/wireguard/state
+# Needs: network/wireguard/report
 set +e
 awk -v own="$*" '
   BEGIN {for (i = split(own, mine); i > 0; i--) source[mine[i] ~ /:/] = mine[i]}

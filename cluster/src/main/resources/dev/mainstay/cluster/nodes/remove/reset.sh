@@ -1,6 +1,6 @@
 # Gives the host back as it was before Mainstay. Standard input: the text of /etc/hosts without our block.
 # $2: the id of the cluster that it was seen to belong to, or - where it did not say. $3: the sha256 that /etc/hosts must have.
-# Needs: digest files hosts-file input leftovers node ownership network/firewall/remove network/policies/rules network/wireguard/remove hosts/preparation/release private-files step-lock units nodes/hooks nodes/shutdown/logind wipe
+# Needs: digest files hosts-file input leftovers node ownership network/firewall/remove network/policies/rules network/wireguard/remove nodes/preparation/release private-files step-lock units nodes/hooks nodes/shutdown/logind wipe
 take_input "$1"
 one_at_a_time
 is=$(identity clusterId)
@@ -30,13 +30,15 @@ if [ -x /usr/local/bin/kubeadm ] && [ -e /etc/mainstay/stage ]; then
   # the phase that is left out empties /var/lib/etcd, whosever it is, also on a worker
   timeout 180 kubeadm reset -f --skip-phases remove-etcd-member --cri-socket unix:///run/containerd/containerd.sock > /run/mainstay/reset.log 2>&1 || { tail -n 10 /run/mainstay/reset.log >&2; die "kubeadm reset failed"; }
 fi
+# The tunnel can take seconds to stop. Its filter stays until remove_wireguard.
+systemctl stop --no-block mainstay-wireguard.service 2> /dev/null || true
 # This needs an image, so it comes before the images are deleted.
 forget_network_policies || echo "some firewall rules of NetworkPolicies could not be removed; a reboot removes them" >&2
 systemctl stop mainstay-share.service 2>/dev/null || true
 # Only masters have all of them; a list in which one is missing would not be stopped or disabled at all
 for unit in mainstay-{etcd-backup,renewal,defrag,metrics}.{timer,service} mainstay-{repair,apiserver-watch,etcd-watch}.service kubelet.service mainstay-{proxy,hosts}.service; do
   systemctl stop $unit 2> /dev/null || true
-  systemctl disable -q $unit 2> /dev/null || true
+  systemctl disable -q --no-reload $unit 2> /dev/null || true
 done
 theirs=
 for unit in /{usr/,}lib/systemd/system/containerd.service; do [ ! -e $unit ] || theirs=yes; done
@@ -58,7 +60,7 @@ if [ -n "$shared" ]; then
   mkdir -p /etc/mainstay
   touch /etc/mainstay/containerd-shared
 fi
-systemctl disable -q --now containerd.service 2>/dev/null || true
+systemctl disable -q --now --no-reload containerd.service 2>/dev/null || true
 awk '$2 ~ "^(/run/containerd|/run/netns/cni-)" {print $2}' /proc/mounts | sort -r | while read -r mount; do
   umount "$mount" 2>/dev/null || true
 done

@@ -14,9 +14,9 @@ pod_gateways() {
   done < /run/flannel/subnet.env
   [ ! -e /sys/class/net/cni0 ] || ip -o address show dev cni0 scope global | while read -r _ _ _ value _; do echo "$value"; done
 }
-# Prints what NodeSetup reads.
+# Prints "lost-file FILE" for each of kubeadm's and Mainstay's own files that is missing or empty, and "copy-of FILE" if there is a copy.
 report_setup() {
-  local file key='' line
+  local file line
   for file in /etc/mainstay/address /var/lib/mainstay/hosts /var/lib/kubelet/{config.yaml,kubeadm-flags.env} \
     /etc/kubernetes/manifests/{etcd,kube-{apiserver,controller-manager,scheduler}}.yaml; do
     [ ! -s $file ] || continue
@@ -27,12 +27,4 @@ report_setup() {
     echo "lost-file $file"
     ! has_copy $file || echo "copy-of $file"
   done
-  [ ! -f /var/lib/mainstay/installed ] || while read -r _ _ _ file; do
-    [ -e "$file" ] || echo "lost-binary $file"
-  done < /var/lib/mainstay/installed
-  [ ! -f /var/lib/kubelet/config.yaml ] || while IFS= read -r line; do
-    [[ $line != [a-z]* ]] || key=$line
-    [[ $key != clusterDNS: || $line != '- '* ]] || echo "cluster-dns ${line//[\"\' -]/}"
-  done < /var/lib/kubelet/config.yaml
-  while read -r line; do echo "pod-gateway $line"; done < <(pod_gateways 2> /dev/null)
 }

@@ -10,7 +10,9 @@ is_inhibitor_missing() {
 report_shutdown() {
   local pid age
   [ -d /run/systemd/system ] || return 0
-  if [ ! -S /run/dbus/system_bus_socket ] || [[ $(systemctl show -p LoadState --value systemd-logind.service) =~ masked|not-found ]]; then
+  if [ -S /run/dbus/system_bus_socket ] && [ -e $logind_drop_in ] && [[ $(query_logind call ListInhibitors 2> /dev/null) = *'"shutdown" "kubelet" '* ]]; then
+    return 0
+  elif [ ! -S /run/dbus/system_bus_socket ] || [[ $(systemctl show -p LoadState --value systemd-logind.service) =~ masked|not-found ]]; then
     echo "hazard no-logind -"
   elif [ -e $logind_drop_in ] && is_inhibitor_missing; then
     pid=$(systemctl show -p MainPID --value kubelet.service)

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
-import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.fixture.TimerReview;
+import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.Scripts;
+import dev.mainstay.controller.requests.ReportedNames;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.failover.FailoverSpec;
@@ -74,21 +76,19 @@ final class ServingRulesIT extends ScriptSandbox {
                   "", "", "m1.demo.internal fd00::11\nm1.demo.internal shared.example"));
 
   private static final String JUDGE =
-      """
-      # Needs: upkeep/requests
-      issue apiserver ca now '1 day' 'subjectAltName=DNS:k8s.example.com,DNS:*.demo.internal,IP:203.0.113.10,IP:203.0.113.11'
-      echo "$(base64 -w0 < /etc/kubernetes/pki/apiserver.crt)"
-      eval "$2"
-      approves() { [ -n "$(serving_objection /run/request "$node" "$1" 10.96.0.0/12 10.244.0.0/16 fd00:96::/108)" ] && echo false || echo true; }
-      while read -r node name; do
-        request /dev/null "/O=system:nodes/CN=system:node:$node" "subjectAltName=DNS:$node,$name" > /run/request
-        reported=$(grep -F " ${name#*:}" <<< "$1") || true
-        touch /etc/mainstay/node-ip.sh
-        with_cloud=$(approves "$reported")
-        rm /etc/mainstay/node-ip.sh
-        echo "$(base64 -w0 < /run/request) $($with_cloud && approves "$reported" || echo false) $with_cloud"
-      done
-      """;
+      TimerReview.SCRIPT
+          + """
+          issue apiserver ca now '1 day' 'subjectAltName=DNS:k8s.example.com,DNS:*.demo.internal,IP:203.0.113.10,IP:203.0.113.11'
+          echo "$(base64 -w0 < /etc/kubernetes/pki/apiserver.crt)"
+          eval "$2"
+          while read -r node name; do
+            request /dev/null "/O=system:nodes/CN=system:node:$node" "subjectAltName=DNS:$node,$name" > /run/request
+            touch /etc/mainstay/node-ip.sh
+            with_cloud=$(review "$node" "$1")
+            rm /etc/mainstay/node-ip.sh
+            echo "$(base64 -w0 < /run/request) $(review "$node" "$1") $with_cloud"
+          done
+          """;
 
   /** The API server's certificate, then "REQUEST APPROVED APPROVED_WITH_CLOUD" for each case. */
   private List<String> timer(List<Case> cases, String preparation) throws Exception {
@@ -112,6 +112,15 @@ final class ServingRulesIT extends ScriptSandbox {
                         installed(Scripts.assemble(JUDGE)), REPORTED, preparation, input(lines)))
         .out()
         .lines()
+        .map(line -> line.split(" ", -1))
+        .map(words ->
+            words.length == 1
+                ? words[0]
+                : words[0]
+                    + " "
+                    + TimerReview.objection(words[1]).isEmpty()
+                    + " "
+                    + TimerReview.objection(words[2]).isEmpty())
         .toList();
   }
 

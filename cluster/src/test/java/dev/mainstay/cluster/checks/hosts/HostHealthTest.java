@@ -3,12 +3,12 @@ package dev.mainstay.cluster.checks.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.certificates.HostCertificatesTest;
-import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.facts.HostFactsTest;
+import dev.mainstay.cluster.facts.HostPaths;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.HostFactsTest;
-import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.observe.ClusterAnswersTest;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.status.ClusterStatus;
@@ -28,7 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Parsing the output of health.sh into the problems of a status. */
+/** Parsing the report of a host into the problems of a status. */
 final class HostHealthTest {
   private static final Duration PATIENCE = Duration.ofMillis(500);
   private static final Instant LEAF_ENDS = Instant.parse("2027-11-23T16:40:01Z");
@@ -108,17 +108,22 @@ final class HostHealthTest {
   private final FakeHosts hosts = new FakeHosts();
   private final ClusterSpec spec = Fixture.spec(1, 0);
 
+  private static Output report(String health) {
+    return new Output(0, health + HostFactsTest.MASTER, "");
+  }
+
   private ClusterStatus show(Duration beforeTheEnd) throws InterruptedException {
     return show(beforeTheEnd, PATIENCE);
   }
 
   /** Long patience costs nothing where the API answers, and a busy machine needs it. */
   private ClusterStatus show(Duration beforeTheEnd, Duration patience) throws InterruptedException {
-    hosts.answer("observe/observe", new Output(0, HostFactsTest.MASTER, ""));
-    hosts.answer("checks/hosts/health", new Output(0, "backend masters self no check\n", ""));
     hosts.answer(
-        "certificates/certificates",
-        new Output(0, "kubeconfig /x.conf " + HostCertificatesTest.LEAF + "\nend\n", ""));
+        "observe/observe",
+        report(
+            "backend masters self no check\nkubeconfig /x.conf "
+                + HostCertificatesTest.LEAF
+                + "\n"));
     return new ShowStatus(hosts, Clock.fixed(LEAF_ENDS.minus(beforeTheEnd), ZoneOffset.UTC))
         .show(spec, patience);
   }
@@ -173,7 +178,6 @@ final class HostHealthTest {
   void aHostThatDoesNotAnswerInTimeHidesNoneOfTheOthersAndComesWhenItDoes() throws Exception {
     CountDownLatch answers = new CountDownLatch(1);
     hosts.answer("observe/cluster", new Output(0, ClusterAnswersTest.WHOLE, ""));
-    hosts.answer("checks/hosts/health", new Output(0, "backend masters m1 UP 60\n", ""));
     hosts.answer(
         "observe/observe",
         ran -> {
@@ -184,7 +188,7 @@ final class HostHealthTest {
               throw new IllegalStateException(stopped);
             }
           }
-          return new Output(0, HostFactsTest.MASTER, "");
+          return report("backend masters m1 UP 60\n");
         });
     ClusterSpec two = Fixture.spec(1, 1);
     ShowStatus show = new ShowStatus(hosts, Clock.fixed(LEAF_ENDS, ZoneOffset.UTC));
@@ -210,7 +214,6 @@ final class HostHealthTest {
   @Test
   void aHostThatIsAlwaysSlowIsNotReportedAsUnreachableByAWatch() throws Exception {
     hosts.answer("observe/cluster", new Output(0, ClusterAnswersTest.WHOLE, ""));
-    hosts.answer("checks/hosts/health", new Output(0, "backend masters m1 UP 60\n", ""));
     Iterator<Integer> delays = List.of(1500, 300).iterator();
     hosts.answer(
         "observe/observe",
@@ -265,17 +268,14 @@ final class HostHealthTest {
 
   @Test
   void aWorkerWhoseProxySeesNoMasterIsShown() throws Exception {
-    hosts.answer("observe/observe", new Output(0, HostFactsTest.MASTER, ""));
     hosts.answer("observe/cluster", new Output(0, ClusterAnswersTest.WHOLE, ""));
     hosts.answer(
-        "checks/hosts/health",
+        "observe/observe",
         ran ->
-            new Output(
-                0,
+            report(
                 ran.node().equals("w1")
                     ? "backend masters m1 DOWN 60\nbackend masters last-m1 no check \n"
-                    : "backend masters self no check \nbackend ready self UP 60\n",
-                ""));
+                    : "backend masters self no check \nbackend ready self UP 60\n"));
     ClusterStatus status =
         new ShowStatus(hosts, Clock.fixed(LEAF_ENDS, ZoneOffset.UTC))
             // a busy machine must not make it late

@@ -2,6 +2,8 @@ package dev.mainstay.cluster.checks.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.HostReport;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.EtcdBackupSpec;
 import dev.mainstay.model.Problem;
@@ -58,7 +60,7 @@ final class OwnBackupHealthTest {
 
   @Test
   void whoWantsNoneIsNotTold() {
-    assertThat(said("backup 0 -", new EtcdBackupSpec(Optional.empty(), 3))).isEmpty();
+    assertThat(said("backup 0 -", Samples.etcdBackupSpec(Optional.empty(), 3))).isEmpty();
   }
 
   private static Optional<String> uploads(String health) {
@@ -69,7 +71,8 @@ final class OwnBackupHealthTest {
     EtcdBackupSpec spec =
         new EtcdBackupSpec(
             Optional.of(Duration.ofHours(6)), 3, List.of("age1"), Optional.of(bucket));
-    return OwnBackupHealth.problem("m1", spec, BackupUploads.parse(health)).map(Problem::what);
+    return OwnBackupHealth.problem("m1", spec, BackupUploads.of(HostReport.parse(health)))
+        .map(Problem::what);
   }
 
   @Test

@@ -3,10 +3,10 @@ package dev.mainstay.cluster.checks.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.mainstay.cluster.checks.cluster.StatusError;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.status.AssessStatus;
 import dev.mainstay.cluster.status.ClusterStatus;

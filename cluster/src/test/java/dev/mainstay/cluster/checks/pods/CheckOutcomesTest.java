@@ -3,13 +3,14 @@ package dev.mainstay.cluster.checks.pods;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.autopilot.policy.StepPolicy;
 import dev.mainstay.cluster.changes.Planner;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Reports;
+import dev.mainstay.cluster.gate.VolumeHandling;
 import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
 import dev.mainstay.cluster.nodes.upgrade.PlanUpgrade;
 import dev.mainstay.cluster.pipeline.ClusterState;
@@ -72,7 +73,6 @@ final class CheckOutcomesTest {
               0,
               """
               pod %d yes {"cniArgs": [["K8S_POD_NAMESPACE", "of-%s"]], "result": {"ips": [{"address": "10.244.%d.2/24"}]}}
-              cluster-dns 10.96.0.10
               end ok
               """
                       .formatted(100 + index, ran.node(), index)
@@ -125,7 +125,11 @@ final class CheckOutcomesTest {
         spec,
         Fixture.facts(
             spec.nodes().stream()
-                .map(node -> new FakeHost(node).at(Stage.PROVISIONED, spec, bundle).facts())
+                .map(node -> {
+                  FakeHost host = new FakeHost(node).at(Stage.PROVISIONED, spec, bundle);
+                  host.runtime = Reports.runtime(Reports.clusterDns("10.96.0.10"));
+                  return host.facts();
+                })
                 .toList(),
             Optional.of(Fixture.api(spec, bundle))));
   }
@@ -272,6 +276,7 @@ final class CheckOutcomesTest {
             hosts,
             Plans.input(spec, cluster().facts(), bundle),
             spec.kubernetes(),
+            Optional.empty(),
             Optional.empty());
     new OutcomesFeature().observe(observation);
     return Planner.plan(
@@ -282,7 +287,9 @@ final class CheckOutcomesTest {
                     Duration.ZERO,
                     Stream.of(rebooted).map(NodeName::new).collect(Collectors.toSet()),
                     Set.of(),
-                    Optional.empty())));
+                    Optional.empty(),
+                    VolumeHandling.DEFAULT,
+                    List.of())));
   }
 
   @Test
@@ -291,8 +298,9 @@ final class CheckOutcomesTest {
     assertThat(problems()).containsExactly("w1 pod-network-damaged");
     assertThat(Plans.waits(plan("w2"), PlanUpgrade.REBOOTS + "/w2", "network/flannel/w1")).isTrue();
     assertThat(Plans.ids(plan("w1"))).doesNotContain("network/flannel/w1");
-    assertThat(Plans.ids(new StepPolicy(spec, List.of()).check(plan())))
-        .containsExactly(VerifyCluster.ID);
+    assertThat(plan().steps())
+        .allMatch(
+            step -> step.reason() instanceof RepairReason || step.id().equals(VerifyCluster.ID));
   }
 
   @ParameterizedTest

@@ -2,7 +2,7 @@ package dev.mainstay.cluster.etcd.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.cluster.hosts.UnreachedPeers;
+import dev.mainstay.cluster.facts.UnreachedPeers;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import java.util.HashMap;

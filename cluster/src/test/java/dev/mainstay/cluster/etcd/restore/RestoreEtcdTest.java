@@ -9,9 +9,9 @@ import dev.mainstay.cluster.etcd.BackupFile;
 import dev.mainstay.cluster.etcd.BackupFileTest;
 import dev.mainstay.cluster.etcd.ChooseBackup;
 import dev.mainstay.cluster.etcd.ListBackups;
+import dev.mainstay.cluster.facts.ClusterIds;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.ClusterIds;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -161,7 +161,8 @@ final class RestoreEtcdTest {
     hosts.answer(
         "etcd/backups",
         new Output(0, id + "\n/backup/etcd-before-adoption-1/before.db\t" + record, ""));
-    List<ListBackups.Backup> listed = new ListBackups(hosts).list(spec, List.of()).backups();
+    List<ListBackups.Backup> listed =
+        new ListBackups(hosts, Clock.systemUTC()).list(spec, List.of()).backups();
     assertThat(ChooseBackup.named(listed, "etcd-before-adoption-1/before.db")).isPresent();
     assertThat(ChooseBackup.latest(listed, Set.of(), Instant.EPOCH)).isEmpty();
     Files.writeString(BackupFile.recordOf(file()), record);

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.hosts.containerd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.ComponentSettings.ContainerdSettings;
 import dev.mainstay.model.RegistrySpec;
@@ -20,7 +21,8 @@ final class RegistryHostsTest {
   }
 
   private static HostFile hostFile(String... mirrors) {
-    ContainerdSettings containerd = new ContainerdSettings(Map.of("docker.io", List.of(mirrors)));
+    ContainerdSettings containerd =
+        Samples.containerdSettings(Map.of("docker.io", List.of(mirrors)));
     return RegistryHosts.of(containerd, Set.of()).getFirst();
   }
 

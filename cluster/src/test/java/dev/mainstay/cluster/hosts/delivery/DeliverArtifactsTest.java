@@ -15,6 +15,7 @@ import dev.mainstay.model.DeliverySpec;
 import dev.mainstay.model.DeliverySpec.Mode;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
+import dev.mainstay.model.UpstreamSpec;
 import dev.mainstay.ssh.Output;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,7 +94,7 @@ final class DeliverArtifactsTest {
   }
 
   private static DeliverySpec withMirror(Mode mode) {
-    return new DeliverySpec(mode, Optional.of("https://mirror.example.com"));
+    return new DeliverySpec(mode, Optional.of("https://mirror.example.com"), UpstreamSpec.DEFAULT);
   }
 
   private List<String> deliver(DeliverySpec delivery, long nanos) throws InterruptedException {
@@ -103,7 +104,7 @@ final class DeliverArtifactsTest {
     for (NodeSpec node : SPEC.masters()) {
       deliver.run(
           new DeliveryAction.Deliver(
-              node, bundle.artifactsFor(Role.MASTER), false, SPEC.masters().size(), relayed),
+              node, bundle.artifactsFor(Role.MASTER), false, SPEC.masters().size(), relayed, false),
           text -> {});
     }
     return hosts.scripts().stream()

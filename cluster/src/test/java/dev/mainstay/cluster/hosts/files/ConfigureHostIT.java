@@ -3,9 +3,9 @@ package dev.mainstay.cluster.hosts.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.model.EtcdBackupSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -107,8 +107,8 @@ final class ConfigureHostIT extends ScriptSandbox {
         sandbox(
             """
             (umask 077; echo global > /etc/mainstay/haproxy.cfg)
-            %1$s 0 /etc/mainstay/haproxy.cfg /etc/mainstay/none | grep ^mode
-            %2$s; echo "exit $?"; %1$s 0 /etc/mainstay/haproxy.cfg | grep ^mode
+            %1$s 0 /etc/mainstay/haproxy.cfg /etc/mainstay/none | sed -n 's|^stat \\([0-7]*\\) .* /etc/mainstay|mode \\1 /etc/mainstay|p'
+            %2$s; echo "exit $?"; %1$s 0 /etc/mainstay/haproxy.cfg | sed -n 's|^stat \\([0-7]*\\) .* /etc/mainstay|mode \\1 /etc/mainstay|p'
             ls /etc/mainstay; grep -E 'reload|restart' /run/calls
             """
                 .formatted(
@@ -240,7 +240,7 @@ final class ConfigureHostIT extends ScriptSandbox {
   @Test
   void removesBackupMetricsWhenBackupsAreDisabled() throws Exception {
     StringBuilder input = new StringBuilder();
-    EtcdBackupFiles.of(new EtcdBackupSpec(Optional.empty(), 3))
+    EtcdBackupFiles.of(Samples.etcdBackupSpec(Optional.empty(), 3))
         .forEach(file -> input.append(file.line()));
     Result result =
         sandbox(

@@ -2,10 +2,10 @@ package dev.mainstay.cluster.hosts.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.HostsBlock;
+import dev.mainstay.cluster.facts.HostsFile;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
-import dev.mainstay.cluster.hosts.HostsBlock;
-import dev.mainstay.cluster.hosts.HostsFile;
 import dev.mainstay.cluster.remote.Scripts;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,16 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.Features;
 import dev.mainstay.cluster.etcd.EtcdBackupFiles;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.HostsBlock;
+import dev.mainstay.cluster.facts.HostsFile;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Golden;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.HostsBlock;
-import dev.mainstay.cluster.hosts.HostsFile;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.network.pods.NetworkManifests;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
-import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.cluster.stored.ClusterDescription;
@@ -50,7 +51,7 @@ final class RenderedFilesTest {
           new ComponentSettings(
               Map.of("maxPods", 200),
               Map.of("audit-log-maxage", "30", "shutdown-delay-duration", "9s"),
-              new ComponentSettings.ContainerdSettings(
+              Samples.containerdSettings(
                   Map.of("docker.io", List.of("https://one.example", "https://two.example")))));
   private static final KubeadmConfig.HostTraits MODERN = new KubeadmConfig.HostTraits(false, true);
   private static final KubeadmConfig.HostTraits OLD = new KubeadmConfig.HostTraits(true, false);
@@ -230,12 +231,12 @@ final class RenderedFilesTest {
     }
     nodes.add(Fixture.node("w1", Role.WORKER, "fd00:10:77::21"));
     ClusterSpec spec = Fixture.spec(nodes, ComponentSettings.NONE);
-    return new ClusterSpec(
+    return Samples.clusterSpec(
         spec.name(),
         spec.domain(),
         spec.kubernetes(),
         nodes,
-        new NetworkSpec(
+        Samples.networkSpec(
             Networks.parse(pods).orElseThrow(),
             Networks.parse(services).orElseThrow(),
             NetworkSpec.Plugin.FLANNEL,
@@ -361,7 +362,9 @@ final class RenderedFilesTest {
                     Map.of(),
                     Optional.of(
                         new ComponentSettings.Proxy(
-                            "http://ada:secret@proxy:3128", List.of("192.0.2.0/24"))))));
+                            "http://ada:secret@proxy:3128", List.of("192.0.2.0/24"))),
+                    Map.of(),
+                    Map.of())));
     FakeHost host = FakeHost.of(spec, "w1");
     List<HostFile> files = proxyFiles(spec, host);
     assertThat(files)
@@ -472,7 +475,7 @@ final class RenderedFilesTest {
   @Test
   void aMasterBacksUpItsEtcdAsOftenAsTheFileSays() {
     List<HostFile> files =
-        EtcdBackupFiles.of(new EtcdBackupSpec(Optional.of(Duration.ofHours(6)), 7));
+        EtcdBackupFiles.of(Samples.etcdBackupSpec(Optional.of(Duration.ofHours(6)), 7));
     // the script with the default settings has a golden file among the files of a master
     assertThat(files.getFirst().content())
         .contains("\nevery=21600\nkeep=7\n")
@@ -485,7 +488,7 @@ final class RenderedFilesTest {
       Golden.check(
           "etcd/" + file.path().substring(file.path().lastIndexOf('/') + 1), file.content());
     }
-    assertThat(EtcdBackupFiles.of(new EtcdBackupSpec(Optional.empty(), 7)))
+    assertThat(EtcdBackupFiles.of(Samples.etcdBackupSpec(Optional.empty(), 7)))
         .hasSize(3)
         .allMatch(HostFile::isAbsent);
   }

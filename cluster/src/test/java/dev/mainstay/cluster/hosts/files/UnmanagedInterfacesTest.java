@@ -2,9 +2,10 @@ package dev.mainstay.cluster.hosts.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.HostPaths;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.HostPaths;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.model.NetworkSpec;
 import java.util.List;
@@ -20,7 +21,7 @@ final class UnmanagedInterfacesTest {
     host.units.put("systemd-networkd", "active enabled");
     List<HostFile> files =
         UnmanagedInterfaces.of(
-            new NetworkSpec(
+            Samples.networkSpec(
                 NetworkSpec.DEFAULT_PODS, NetworkSpec.DEFAULT_SERVICES, plugin, List.of()),
             host.facts());
     assertThat(files.stream().anyMatch(file -> file.content().contains("ManageForeignRoutes=no")))

@@ -2,12 +2,13 @@ package dev.mainstay.cluster.hosts.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.HostProblems;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.HostProblems;
 import dev.mainstay.model.DeliverySpec;
 import dev.mainstay.model.DeliverySpec.Mode;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.UpstreamSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ final class MissingProgramsTest {
     host.lacks = Set.of("curl or wget");
     List<Problem> problems = new ArrayList<>();
     MissingPrograms.check(
-        new DeliverySpec(mode, Optional.of("https://example.com")),
+        new DeliverySpec(mode, Optional.of("https://example.com"), UpstreamSpec.DEFAULT),
         host.facts(),
         new HostProblems("m1", problems));
     return problems;

@@ -2,12 +2,13 @@ package dev.mainstay.cluster.hosts.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.HostSettings;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.RoundTrips;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.HostSettings;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.RoundTrips;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.ComponentSettings;
@@ -59,12 +60,12 @@ final class PreflightTest {
   @Test
   void bothIpFamiliesNeedASecondAddressOnTheNodesInterface() {
     ClusterSpec dual =
-        new ClusterSpec(
+        Samples.clusterSpec(
             SPEC.name(),
             SPEC.domain(),
             SPEC.kubernetes(),
             SPEC.nodes(),
-            new NetworkSpec(
+            Samples.networkSpec(
                 Networks.parse("10.244.0.0/16,fd00:10:244::/56").orElseThrow(),
                 Networks.parse("10.96.0.0/12,fd00:10:96::/112").orElseThrow(),
                 NetworkSpec.Plugin.FLANNEL,
@@ -168,7 +169,7 @@ final class PreflightTest {
 
   private static HostSettings settings(
       Optional<String> nameserver, List<String> swapAtBoot, HostSettings.Mount... mounts) {
-    return new HostSettings(
+    return Samples.hostSettings(
         "/etc/resolv.conf", nameserver, true, Map.of(), swapAtBoot, List.of(mounts));
   }
 

@@ -3,12 +3,12 @@ package dev.mainstay.cluster.network.firewall;
 import static dev.mainstay.cluster.fixture.Plans.waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.cluster.checks.cluster.ClusterHealth;
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.ClusterIds;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.observe.NodeRemoval;
@@ -158,7 +158,8 @@ final class FirewallFeatureTest {
   void anUnverifiedAddressIsNotAdmitted() {
     NodeSpec master = host("m1").node;
     ClusterFacts facts =
-        facts().without(Map.of(master.name(), ClusterHealth.timedOut(master, Duration.ZERO)));
+        Fixture.without(
+            facts(), Map.of(master.name(), ClusterHealth.timedOut(master, Duration.ZERO)));
     assertThat(Plans.ids(plan(withFirstMasterAt("10.77.0.99"), facts)))
         .noneMatch(id -> id.contains("firewall"));
   }

@@ -2,10 +2,10 @@ package dev.mainstay.cluster.network.firewall;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.HostPaths;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
-import dev.mainstay.cluster.hosts.HostPaths;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.ClusterSpec;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.NodeRuntime;
+import dev.mainstay.cluster.fixture.Reports;
 import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.OptOut;
@@ -23,7 +23,7 @@ final class CheckKernelTest {
 
   private List<Problem> check(ClusterSpec spec) throws InterruptedException {
     FakeHost enforcing = FakeHost.of(spec, "m1");
-    enforcing.runtime = NodeRuntime.parse(Map.of("policy-rules", List.of("1")), Map.of());
+    enforcing.runtime = Reports.runtime(Map.of("policy-rules", List.of("1")), Map.of());
     return new CheckKernel(hosts)
         .check(
             spec,

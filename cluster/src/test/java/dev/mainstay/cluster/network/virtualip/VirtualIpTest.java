@@ -10,12 +10,12 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.addons.Pack;
 import dev.mainstay.bundle.virtualip.Keepalived;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
@@ -195,7 +195,7 @@ final class VirtualIpTest {
   }
 
   private List<String> check(String line, Map<String, String> extra) throws InterruptedException {
-    return new CheckVirtualIp(hosts)
+    return new CheckVirtualIp(new Queries(hosts))
         .check(spec(line), reporting(extra)).stream().map(Problem::what).toList();
   }
 
@@ -231,7 +231,7 @@ final class VirtualIpTest {
   void problemsOfAConfiguredAddressBlockNoPlan() throws InterruptedException {
     String moved = "configured 10.77.1.10\n" + HOLDS;
     assertThat(
-            new CheckVirtualIp(hosts)
+            new CheckVirtualIp(new Queries(hosts))
                 .beforePlan(
                     spec("virtualIP: 10.77.1.10"), reporting(Map.of("m1", moved, "m2", moved))))
         .noneMatch(Problem::isError)

@@ -8,19 +8,18 @@ import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.Kind;
 import dev.mainstay.bundle.addons.Pack;
-import dev.mainstay.cluster.addons.builtin.Cilium;
 import dev.mainstay.cluster.changes.Planner;
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.Stage;
+import dev.mainstay.cluster.facts.TunnelState.Mode;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.LiveSnapshot;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.ClusterIds;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.NodeRuntime;
-import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.hosts.TunnelState.Mode;
+import dev.mainstay.cluster.fixture.Reports;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
@@ -105,7 +104,7 @@ final class WireGuardFeatureTest {
     if (mode != Mode.ABSENT) {
       Peer peer = peer(name, host.node.address().value());
       host.runtime =
-          NodeRuntime.parse(
+          Reports.runtime(
               KeyedLines.parse(
                   "wireguard-mode %s\nwireguard-key %s\nwireguard-generation 5\nwireguard-entry %s\n%s"
                       .formatted(mode.word(), peer.key(), peer.line(), report)),
@@ -163,6 +162,7 @@ final class WireGuardFeatureTest {
             new FakeHosts(),
             Plans.input(spec, delivered, bundle),
             spec.kubernetes(),
+            Optional.empty(),
             Optional.empty());
     new WireGuardFeature().observe(observation);
     return Planner.plan(observation.input());
@@ -217,10 +217,7 @@ final class WireGuardFeatureTest {
     assertThat(spec.get(PodEncryptionKey.ENCRYPT).orElse(false)).isEqualTo(encrypts);
     boolean isCilium = network.contains("cilium");
     assertThat(Pack.usedBy(spec).contains(Pack.WIREGUARD)).isEqualTo(encrypts && !isCilium);
-    assertThat(
-            Cilium.values(spec)
-                .contains("\"encryption\":{\"enabled\":true,\"type\":\"wireguard\"}"))
-        .isEqualTo(encrypts && isCilium);
+    assertThat(PodEncryptionKey.usesCilium(spec)).isEqualTo(encrypts && isCilium);
   }
 
   @Test

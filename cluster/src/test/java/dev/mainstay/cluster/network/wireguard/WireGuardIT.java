@@ -58,7 +58,8 @@ final class WireGuardIT extends ScriptSandbox {
                         script("network/wireguard/probe"),
                         script("network/wireguard/check"),
                         installed(
-                            Scripts.assemble("# Needs: network/wireguard/state\nset +e\n\"$@\"\n")))
+                            Scripts.assemble(
+                                "# Needs: network/wireguard/report\nset +e\n\"$@\"\n")))
                 + lines);
     assertThat(result.err()).as(result.out()).isEmpty();
     return result.out().lines().toList();
@@ -218,6 +219,7 @@ final class WireGuardIT extends ScriptSandbox {
                 true,
                 """
                 connect
+                on 1 sed -i "s|^networks=.*|networks='10.244.0.0/16 fd00:244::/56'|" /etc/mainstay/wireguard.env
                 printf '#!/bin/sh\\necho "no family $1"; [ "$1" = -4 ]\\n' > /usr/local/bin/ip; chmod 755 /usr/local/bin/ip
                 on 1 $call eval 'set -e; list_wireguard; echo listed' | grep -E 'family -6|listed'
                 """))

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.nodes.gate.AnnouncedLosses;
-import dev.mainstay.cluster.nodes.gate.Loss;
+import dev.mainstay.cluster.gate.AnnouncedLosses;
+import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;

@@ -3,9 +3,10 @@ package dev.mainstay.cluster.nodes.labels;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
@@ -48,17 +49,17 @@ final class LabelChangesTest {
 
   private static ClusterFacts facts(NodeMarks has) {
     ClusterApi.KubeNode node =
-        new ClusterApi.KubeNode("m1.demo.internal", true, "v1.36.3", "", "", "", false, has);
+        Samples.kubeNode("m1.demo.internal", true, "v1.36.3", "", "", "", false, has);
     return Fixture.facts(
         List.of(),
         Optional.of(
-            new ClusterApi(
+            Samples.clusterApi(
                 List.of(node),
                 List.of(),
                 List.of(),
                 Set.of(),
                 "",
-                new ClusterApi.Dns("", List.of(), Set.of()))));
+                Samples.dns("", List.of(), Set.of()))));
   }
 
   private static String changes(NodeMarks wanted, NodeMarks has, NodeMarks before) {
@@ -140,14 +141,14 @@ final class LabelChangesTest {
   void whatOthersPutOnANodeComesBackWhereSomebodyDeletedIt() {
     ClusterSpec spec = spec(NodeMarks.NONE);
     ClusterApi api =
-        new ClusterApi(
+        Samples.clusterApi(
             List.of(),
             List.of(),
             List.of(),
             Set.of(),
             "",
             ClusterApi.Stored.NONE,
-            new ClusterApi.Dns("", List.of(), Set.of()),
+            Samples.dns("", List.of(), Set.of()),
             Set.of(),
             0,
             Set.of(),

@@ -3,22 +3,16 @@ package dev.mainstay.cluster.nodes.labels;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.bundle.Bundle;
-import dev.mainstay.cluster.autopilot.logbook.AppliedSpec;
-import dev.mainstay.cluster.autopilot.logbook.Logbook;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Groups;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterApi.KubeNode;
 import dev.mainstay.cluster.observe.ClusterFacts;
-import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeMarks;
-import dev.mainstay.model.NodeName;
-import dev.mainstay.model.NodeSpec;
-import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.provider.Placement;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,7 +62,8 @@ final class ServerLabelsTest {
             m1.marks().overriddenBy(marks),
             List.of(),
             false,
-            id);
+            id,
+            "");
     return Fixture.facts(
         List.of(FakeHost.of(stored, "m1").at(Stage.PROVISIONED, stored, bundle).facts()),
         Optional.of(Fixture.withNodes(api, List.of(node))));
@@ -124,27 +119,6 @@ final class ServerLabelsTest {
     ClusterSpec spec = Groups.spec("", "masters: 1\ncloudProvider: external");
     assertThat(changes(placed(spec, "m1"), facts(spec, null, null, ""), "m1"))
         .isEqualTo("provider-id own://1;");
-  }
-
-  @Test
-  void aSuccessorFromAutopilotGetsItsZoneAndItsIds() {
-    NodeSpec dead = Fixture.node(PLAIN, "m1");
-    NodeSpec spare =
-        new NodeSpec(
-            new NodeName("m2"),
-            dead.role(),
-            new Address("10.77.0.99"),
-            dead.ssh().withHostKey(Optional.of(Groups.key("m2"))));
-    Logbook logbook =
-        AppliedSpec.withSpare(Logbook.NONE.storing(AppliedSpec.of(PLAIN), _ -> true), spare);
-    ClusterSpec target =
-        new AppliedSpec(logbook, placed(PLAIN, "m2"))
-            .toPlan(List.of(Change.replace(dead, spare.name())));
-    ClusterFacts facts =
-        Fixture.facts(
-            List.of(FakeHost.of(target, "m2").facts()), Optional.of(Fixture.api(PLAIN, bundle)));
-    assertThat(changes(target, facts, "m2"))
-        .isEqualTo("label ZONE=a; annotate mainstay.dev/server-id=1 LAST=a; provider-id own://1;");
   }
 
   @ParameterizedTest

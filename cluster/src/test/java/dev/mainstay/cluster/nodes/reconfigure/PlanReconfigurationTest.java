@@ -6,14 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostsBlock;
+import dev.mainstay.cluster.facts.HostsFile;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostsBlock;
-import dev.mainstay.cluster.hosts.HostsFile;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.hosts.files.ConfigureHost;
 import dev.mainstay.cluster.kubeadm.StaticPodTest;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -353,7 +354,7 @@ final class PlanReconfigurationTest {
     List<ClusterApi.KubeNode> nodes = new ArrayList<>(well.nodes());
     nodes.replaceAll(node ->
         node.name().startsWith("w1.")
-            ? new ClusterApi.KubeNode(
+            ? Samples.kubeNode(
                 node.name(),
                 true,
                 node.kubelet(),

@@ -24,7 +24,13 @@ final class KnownLoginsTest {
           "admin",
           Optional.of(Path.of("/keys/w1")),
           2222,
-          Optional.of(new SshSpec.Jump("10.1.1.1", "jump", 22, Optional.of(Path.of("/keys/jump")))),
+          Optional.of(
+              new SshSpec.Jump(
+                  "10.1.1.1",
+                  "jump",
+                  22,
+                  Optional.of(Path.of("/keys/jump")),
+                  SshSpec.Defaults.NONE)),
           Optional.of("ssh-ed25519 AAAA"));
 
   @TempDir Path folder = Path.of("");
@@ -46,7 +52,8 @@ final class KnownLoginsTest {
              "w1":{"user":"admin","key":"file:///keys/w1","port":2222,"hostKey":null,
                    "jump":{"address":"10.1.1.1","user":"jump","port":2200,"key":null}}}
             """);
-    SshSpec.Jump jump = new SshSpec.Jump("10.1.1.1", "jump", 2200, Optional.empty());
+    SshSpec.Jump jump =
+        new SshSpec.Jump("10.1.1.1", "jump", 2200, Optional.empty(), SshSpec.Defaults.NONE);
     assertThat(new KnownLogins(file).all())
         .containsEntry(new NodeName("m1"), SshSpec.DEFAULT)
         .containsEntry(

@@ -7,23 +7,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostsBlock;
+import dev.mainstay.cluster.facts.HostsFile;
+import dev.mainstay.cluster.facts.RoundTrips;
+import dev.mainstay.cluster.facts.Stage;
+import dev.mainstay.cluster.facts.UnreachedPeers;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostsBlock;
-import dev.mainstay.cluster.hosts.HostsFile;
-import dev.mainstay.cluster.hosts.RoundTrips;
-import dev.mainstay.cluster.hosts.Stage;
-import dev.mainstay.cluster.hosts.UnreachedPeers;
-import dev.mainstay.cluster.network.proxy.ProxyConfig;
-import dev.mainstay.cluster.network.proxy.ProxyTimeouts;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.observe.NodeRemoval.Cause;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.proxy.ProxyConfig;
+import dev.mainstay.cluster.proxy.ProxyTimeouts;
 import dev.mainstay.cluster.stored.ClusterDescription;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
@@ -268,7 +269,7 @@ final class PlanRemovalsTest {
     members.add(
         new ClusterApi.Member("9", "", List.of("https://10.77.0.14:2380"), true, false, false));
     ClusterApi api =
-        new ClusterApi(
+        Samples.clusterApi(
             three.nodes(),
             three.workloads(),
             members,
@@ -320,7 +321,7 @@ final class PlanRemovalsTest {
     ClusterSpec before = Fixture.spec(3, 3);
     ClusterApi now = Fixture.api(THREE, bundle);
     ClusterApi api =
-        new ClusterApi(
+        Samples.clusterApi(
             now.nodes(),
             now.workloads(),
             now.members(),
@@ -421,7 +422,7 @@ final class PlanRemovalsTest {
             well,
             well.nodes().stream()
                 .map(node ->
-                    new ClusterApi.KubeNode(
+                    Samples.kubeNode(
                         node.name(),
                         node.ready(),
                         node.kubelet(),
@@ -496,7 +497,7 @@ final class PlanRemovalsTest {
                 hosts,
                 Map.of(),
                 Optional.of(
-                    new ClusterApi(
+                    Samples.clusterApi(
                         nodes,
                         api.workloads(),
                         api.members(),

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Step;
 import dev.mainstay.model.ClusterFile;
@@ -40,7 +40,8 @@ final class ResetClusterTest {
   private static List<Step<Action>> steps(FakeHost... hosts) {
     return ResetCluster.plan(
             SPEC,
-            Fixture.facts(List.of(hosts).stream().map(FakeHost::facts).toList(), Optional.empty()))
+            Fixture.facts(List.of(hosts).stream().map(FakeHost::facts).toList(), Optional.empty()),
+            List.of())
         .plan()
         .steps();
   }
@@ -85,7 +86,9 @@ final class ResetClusterTest {
             .orElseThrow();
     assertThat(
             ResetCluster.plan(
-                    cilium, Fixture.facts(List.of(finished("m1").facts()), Optional.empty()))
+                    cilium,
+                    Fixture.facts(List.of(finished("m1").facts()), Optional.empty()),
+                    List.of())
                 .plan()
                 .steps()
                 .getFirst()

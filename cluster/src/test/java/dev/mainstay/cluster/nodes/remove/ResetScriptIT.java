@@ -2,10 +2,10 @@ package dev.mainstay.cluster.nodes.remove;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
 import dev.mainstay.cluster.hosts.containerd.RegistryHosts;
 import dev.mainstay.cluster.remote.HostFile;
-import dev.mainstay.model.ComponentSettings.ContainerdSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,7 @@ final class ResetScriptIT extends ScriptSandbox {
   @Test
   void removesOnlyRegistryMirrorsThatMainstayWrote() throws Exception {
     String ours =
-        RegistryHosts.of(new ContainerdSettings(Map.of("a", List.of("https://m"))), Set.of())
+        RegistryHosts.of(Samples.containerdSettings(Map.of("a", List.of("https://m"))), Set.of())
             .getFirst()
             .content();
     Result result =

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.NodeIdentity;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.hosts.files.ConfigureHost;
 import dev.mainstay.cluster.hosts.preflight.Preflight;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -118,7 +119,7 @@ final class RoleChangesTest {
     List<ClusterApi.KubeNode> nodes = new ArrayList<>(api.nodes());
     nodes.set(
         0,
-        new ClusterApi.KubeNode(
+        Samples.kubeNode(
             "m1.demo.internal",
             true,
             "v1.36.3",
@@ -174,11 +175,11 @@ final class RoleChangesTest {
   @Test
   void refusesToChangeTheRoleOfAnUnreachableHost() {
     ClusterFacts facts =
-        seen(Optional.of(api))
-            .without(
-                Map.of(
-                    new NodeName("m3"),
-                    new Failure.Unreachable(FakeError.HOST_DOWN, "down", "", true)));
+        Fixture.without(
+            seen(Optional.of(api)),
+            Map.of(
+                new NodeName("m3"),
+                new Failure.Unreachable(FakeError.HOST_DOWN, "down", "", true)));
     assertThatThrownBy(() -> RoleChanges.refuseUnsafe(moved("m3"), facts))
         .hasMessageContaining("its host is unreachable");
   }

@@ -2,10 +2,11 @@ package dev.mainstay.cluster.nodes.shutdown;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.ClusterIds;
+import dev.mainstay.cluster.facts.HostService;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.ClusterIds;
-import dev.mainstay.cluster.hosts.HostService;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.EffectiveSpec;
@@ -131,11 +132,11 @@ final class ShutdownFeatureTest {
   @Test
   void aNodeThatCanBeFencedAnnouncesItsShutdownEvenWithoutAGracePeriod() {
     ClusterSpec plain = Fixture.spec(3, 1);
-    FailoverSpec.Fence fence = new FailoverSpec.Fence(Path.of("fence.sh"), Map.of());
+    FailoverSpec.Fence fence = Samples.fence(Path.of("fence.sh"), Map.of());
     ClusterSpec fenced =
         plain.with(
             FailoverKeys.FAILOVER,
-            new FailoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence)));
+            Samples.failoverSpec(Optional.of(true), Duration.ofSeconds(30), Optional.of(fence)));
     assertThat(files(fenced)).extracting(HostFile::path).containsAll(HostService.SHUTDOWN.paths());
     assertThat(files(fenced).getFirst().content()).contains("groups=''");
 

@@ -2,9 +2,9 @@ package dev.mainstay.cluster.nodes.shutdown;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.cluster.facts.NodeIdentity;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
-import dev.mainstay.cluster.hosts.NodeIdentity;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
 import java.util.List;

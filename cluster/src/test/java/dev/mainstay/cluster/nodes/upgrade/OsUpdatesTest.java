@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.changes.Planner;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.gate.VolumeHandling;
 import dev.mainstay.cluster.nodes.lifecycle.NodeRequests;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
@@ -57,7 +58,9 @@ final class OsUpdatesTest {
                     Duration.ZERO,
                     Set.of(),
                     OsUpdates.nodes(SPEC, facts, Set.of(), true),
-                    Optional.empty())));
+                    Optional.empty(),
+                    VolumeHandling.DEFAULT,
+                    List.of())));
   }
 
   @Test
@@ -72,7 +75,8 @@ final class OsUpdatesTest {
   @Test
   void refusesWhileAnotherHostIsUnreachable() {
     ClusterFacts degraded =
-        facts.without(
+        Fixture.without(
+            facts,
             Map.of(
                 new NodeName("w2"),
                 new Failure.Unreachable(FakeError.HOST_DOWN, "down", "", true)));
@@ -105,7 +109,14 @@ final class OsUpdatesTest {
     Plan<Action> plan =
         Planner.plan(
             Plans.input(SPEC, facts, bundle)
-                .with(new NodeRequests(Duration.ZERO, w1, Set.of(), Optional.empty())));
+                .with(
+                    new NodeRequests(
+                        Duration.ZERO,
+                        w1,
+                        Set.of(),
+                        Optional.empty(),
+                        VolumeHandling.DEFAULT,
+                        List.of())));
     StepContext context = hosts.context(SPEC, facts, bundle);
     hosts.answer(
         "nodes/drain/replicas",

@@ -7,15 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostPaths;
+import dev.mainstay.cluster.facts.HostSettings;
+import dev.mainstay.cluster.facts.KubeletSettings;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Plans;
-import dev.mainstay.cluster.hosts.HostFacts;
-import dev.mainstay.cluster.hosts.HostPaths;
-import dev.mainstay.cluster.hosts.HostSettings;
-import dev.mainstay.cluster.hosts.KubeletSettings;
-import dev.mainstay.cluster.hosts.Stage;
+import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.hosts.delivery.DeliveryAction;
 import dev.mainstay.cluster.kubeadm.StaticPodTest;
 import dev.mainstay.cluster.nodes.reconfigure.RestartMaster;
@@ -155,7 +156,8 @@ final class PlanUpgradeTest {
               false,
               List.of(),
               Optional.of(gone),
-              Map.of());
+              Map.of(),
+              Optional.empty());
       List<String> ids = ids(plan(SPEC, hosts));
       if (gone.equals(usual.resolvConf())) {
         assertThat(ids).as("it would get the same").isEmpty();
@@ -321,7 +323,7 @@ final class PlanUpgradeTest {
             .map(node ->
                 !node.name().matches(names + "[.].*")
                     ? node
-                    : new ClusterApi.KubeNode(
+                    : Samples.kubeNode(
                         node.name(),
                         node.ready(),
                         node.kubelet(),
@@ -378,7 +380,7 @@ final class PlanUpgradeTest {
         List.of(
             new Stored("other", "", ""), new Stored("", "other", ""), new Stored("", "", "x"))) {
       ClusterApi stored =
-          new ClusterApi(
+          Samples.clusterApi(
               api.nodes(),
               api.workloads(),
               api.members(),

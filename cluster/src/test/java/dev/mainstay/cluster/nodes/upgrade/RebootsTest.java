@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.bundle.Bundle;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
-import dev.mainstay.cluster.hosts.Stage;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;

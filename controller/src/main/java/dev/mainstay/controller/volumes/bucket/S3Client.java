@@ -2,7 +2,7 @@ package dev.mainstay.controller.volumes.bucket;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
+import dev.mainstay.controller.http.Tls;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,10 +16,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +32,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,22 +98,14 @@ public final class S3Client {
             .orElseThrow(() ->
                 new BucketFailure("this node has no CA certificates; set volumes.backup.s3.ca"));
     try {
-      KeyStore store = KeyStore.getInstance("JKS");
-      store.load(null, null);
+      List<X509Certificate> cas = new ArrayList<>();
       Matcher block =
           Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
               .matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
       while (block.find()) {
-        store.setCertificateEntry(
-            "ca" + store.size(),
-            CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(block.group().getBytes(UTF_8))));
+        cas.add(Tls.certificate(block.group().getBytes(UTF_8)));
       }
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context.getSocketFactory();
+      return Tls.context(null, cas).getSocketFactory();
     } catch (IOException | GeneralSecurityException unusable) {
       throw new BucketFailure("cannot use the CA certificates in " + file + ": " + unusable);
     }

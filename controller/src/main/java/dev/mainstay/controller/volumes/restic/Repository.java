@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -178,9 +179,7 @@ public final class Repository {
             .filter(name -> name.startsWith("data/"))
             .map(name -> name.substring(name.lastIndexOf('/') + 1))
             .toList();
-    for (int start = 0; start < packs.size(); start += PACKS_PER_REPAIR) {
-      salvage(packs.subList(start, Math.min(packs.size(), start + PACKS_PER_REPAIR)));
-    }
+    packs.stream().gather(Gatherers.windowFixed(PACKS_PER_REPAIR)).forEach(this::salvage);
   }
 
   /** The directory that keeps the snapshots as they were before a repair on {@code day}. */

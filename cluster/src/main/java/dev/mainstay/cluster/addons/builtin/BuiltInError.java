@@ -1,8 +1,0 @@
-package dev.mainstay.cluster.addons.builtin;
-
-import dev.mainstay.model.ErrorCode;
-
-/** Error codes for the built-in add-ons. */
-public enum BuiltInError implements ErrorCode {
-  KUBELET_CERTIFICATES_REQUIRED
-}

@@ -1,7 +1,0 @@
-/**
- * Loads and renders charts and manifests on the control machine. It changes nothing in the cluster.
- */
-@NullMarked
-package dev.mainstay.cluster.addons.charts;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Compares the manifests of Kubernetes objects with their live form. It knows nothing about Helm or
- * add-ons.
- */
-@NullMarked
-package dev.mainstay.cluster.addons.objects;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * The {@code addons} key: charts, manifests and built-in add-ons, each installed as a Helm release.
- */
-@NullMarked
-package dev.mainstay.cluster.addons;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Observes Helm releases and their objects. It does not know the charts of the cluster file. */
-@NullMarked
-package dev.mainstay.cluster.addons.releases;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package dev.mainstay.cluster.adoption.release;
-
-import dev.mainstay.model.ErrorCode;
-
-/** Error codes for releasing a cluster. */
-public enum ReleaseError implements ErrorCode {
-  RELEASE_REFUSED
-}

@@ -1,5 +1,0 @@
-/** Hands a running cluster back to its owner. It stops nothing that the cluster needs. */
-@NullMarked
-package dev.mainstay.cluster.adoption.release;
-
-import org.jspecify.annotations.NullMarked;

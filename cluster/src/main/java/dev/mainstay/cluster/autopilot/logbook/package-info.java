@@ -1,8 +1,0 @@
-/**
- * The record that the masters keep for autopilot: the applied configuration, the history and the
- * pause.
- */
-@NullMarked
-package dev.mainstay.cluster.autopilot.logbook;
-
-import org.jspecify.annotations.NullMarked;

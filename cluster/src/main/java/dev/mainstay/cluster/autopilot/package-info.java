@@ -1,5 +1,0 @@
-/** Autopilot's part in ordinary plans and in the status. */
-@NullMarked
-package dev.mainstay.cluster.autopilot;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Decides what autopilot does, and which steps its plans may contain. It reaches no host itself.
- */
-@NullMarked
-package dev.mainstay.cluster.autopilot.policy;
-
-import org.jspecify.annotations.NullMarked;

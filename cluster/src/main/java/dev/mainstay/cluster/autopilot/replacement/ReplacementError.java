@@ -1,9 +1,0 @@
-package dev.mainstay.cluster.autopilot.replacement;
-
-import dev.mainstay.model.ErrorCode;
-
-/** Error codes for missing nodes. */
-public enum ReplacementError implements ErrorCode {
-  AUTOPILOT_CANNOT_REPLACE,
-  AUTOPILOT_NODE_MISSING
-}

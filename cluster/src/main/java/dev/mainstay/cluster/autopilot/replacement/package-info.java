@@ -1,8 +1,0 @@
-/**
- * Decides whether and when a missing node is replaced. Autopilot acts on the result, and the status
- * shows it.
- */
-@NullMarked
-package dev.mainstay.cluster.autopilot.replacement;
-
-import org.jspecify.annotations.NullMarked;

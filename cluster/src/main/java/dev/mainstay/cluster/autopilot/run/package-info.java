@@ -1,5 +1,0 @@
-/** Observes a cluster for autopilot, and adds autopilot's checks to its plans. */
-@NullMarked
-package dev.mainstay.cluster.autopilot.run;
-
-import org.jspecify.annotations.NullMarked;

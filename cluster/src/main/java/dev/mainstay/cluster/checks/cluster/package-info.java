@@ -1,8 +1,0 @@
-/**
- * Checks of the cluster as a whole: etcd, the Nodes and the components in the API. They are pure
- * functions that plans, steps and the status share, and they know no feature.
- */
-@NullMarked
-package dev.mainstay.cluster.checks.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Disconnects any one node, and measures what applications observe. */
-@NullMarked
-package dev.mainstay.cluster.drill.nodedown;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Injects a fault, measures what clients on each node observe, and reverts the fault. It does not
- * know about plans of changes.
- */
-@NullMarked
-package dev.mainstay.cluster.drill;
-
-import org.jspecify.annotations.NullMarked;

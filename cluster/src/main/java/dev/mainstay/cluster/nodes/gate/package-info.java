@@ -1,5 +1,0 @@
-/** Decides whether a node may be removed or a server deleted. It observes and changes nothing. */
-@NullMarked
-package dev.mainstay.cluster.nodes.gate;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The interface to providers of servers. Each provider has a package below this one, and decides
- * nothing.
- */
-@NullMarked
-package dev.mainstay.cluster.providers;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The steps that release and delete the servers that have passed the removal gate. */
-@NullMarked
-package dev.mainstay.cluster.servers.removal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Compares the disks with the API: where the data of each claim is, and which other copies exist.
- */
-@NullMarked
-package dev.mainstay.cluster.volumes.copies;
-
-import org.jspecify.annotations.NullMarked;

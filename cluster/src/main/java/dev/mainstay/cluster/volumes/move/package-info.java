@@ -1,8 +1,0 @@
-/**
- * Moves volumes between running nodes with rsync. The data never passes through the control
- * machine.
- */
-@NullMarked
-package dev.mainstay.cluster.volumes.move;
-
-import org.jspecify.annotations.NullMarked;

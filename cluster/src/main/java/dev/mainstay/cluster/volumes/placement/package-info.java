@@ -1,5 +1,0 @@
-/** Chooses the node for volumes, by the rules of the scheduler and by free space. */
-@NullMarked
-package dev.mainstay.cluster.volumes.placement;
-
-import org.jspecify.annotations.NullMarked;

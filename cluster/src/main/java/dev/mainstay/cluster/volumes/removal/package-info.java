@@ -1,5 +1,0 @@
-/** The part of an apply that saves the volumes of the nodes that leave. */
-@NullMarked
-package dev.mainstay.cluster.volumes.removal;
-
-import org.jspecify.annotations.NullMarked;

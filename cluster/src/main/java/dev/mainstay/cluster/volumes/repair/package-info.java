@@ -1,5 +1,0 @@
-/** Binds claims to their data again, and repairs what else keeps volumes from working. */
-@NullMarked
-package dev.mainstay.cluster.volumes.repair;
-
-import org.jspecify.annotations.NullMarked;

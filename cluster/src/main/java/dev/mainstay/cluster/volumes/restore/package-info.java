@@ -1,5 +1,0 @@
-/** Restores backups into new directories, and binds claims to them. */
-@NullMarked
-package dev.mainstay.cluster.volumes.restore;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,20 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.mainstay</groupId>
+    <artifactId>mainstay-features</artifactId>
+    <version>0.3.0</version>
+  </parent>
+  <artifactId>mainstay-ingress</artifactId>
+  <name>Mainstay: ingress</name>
+  <description>The public addresses and certificates of the ingress</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.mainstay</groupId>
+      <artifactId>mainstay-servers</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+  </dependencies>
+</project>

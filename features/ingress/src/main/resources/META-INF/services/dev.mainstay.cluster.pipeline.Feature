@@ -1,0 +1,1 @@
+dev.mainstay.features.ingress.IngressFeature

@@ -1,0 +1,5 @@
+/** The provider for Proxmox VE. */
+@NullMarked
+package dev.mainstay.features.servers.providers.proxmox;
+
+import org.jspecify.annotations.NullMarked;
