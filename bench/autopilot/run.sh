@@ -43,7 +43,7 @@ finish_autopilot() {
 simulation() {
   . "$root/dev/jdk.sh"
   find_jdk && here=$root find_maven
-  "$MVN" -q -f "$root" -pl cluster -am -Dtest=SimulationTest -Dsurefire.failIfNoSpecifiedTests=false -Dsequences=10000 test
+  "$MVN" -q -f "$root" -pl features/autopilot -am -Dtest=SimulationTest -Dsurefire.failIfNoSpecifiedTests=false -Dsequences=10000 test
 }
 
 certificates() { for host in $(nodes); do over_ssh "$host" 'find /etc/kubernetes/pki -type f | sort | xargs sha256sum'; done; }
