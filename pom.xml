@@ -43,40 +43,40 @@
     <!-- As in dev/java.sh. Only the optimizing compiler uses the CPU's instructions for AES and SHA, which transfers of artifacts need. -->
     <long.run>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,*.provider.*::*,0.01</long.run>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <axe.version>4.11.3</axe.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <commons-io.version>2.20.0</commons-io.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <db-scheduler.version>16.12.0</db-scheduler.version>
-    <flyway.version>13.13.0</flyway.version>
+    <flyway.version>13.15.0</flyway.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
     <helidon.version>4.5.0</helidon.version>
     <hikari.version>7.1.0</hikari.version>
-    <htmx.version>2.0.10</htmx.version>
-    <jackson.version>3.2.4</jackson.version>
-    <jacoco.version>0.8.14</jacoco.version>
+    <htmx.version>2.0.11</htmx.version>
+    <jackson.version>3.3.1</jackson.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <jagged.version>1.0.0</jagged.version>
-    <japicmp.version>0.24.2</japicmp.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
-    <jdbi.version>3.55.0</jdbi.version>
+    <jdbi.version>3.56.0</jdbi.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jte.version>3.2.5</jte.version>
     <junit.version>6.1.3</junit.version>
     <mock-oauth2.version>6.0.2</mock-oauth2.version>
-    <nimbus-oidc.version>11.39</nimbus-oidc.version>
+    <nimbus-oidc.version>11.39.1</nimbus-oidc.version>
     <picocli.version>4.7.7</picocli.version>
-    <playwright.version>1.64.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <postgresql.version>42.7.15</postgresql.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
-    <sshd.version>2.20.0</sshd.version>
-    <xz.version>1.10</xz.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <sshd.version>2.21.0</sshd.version>
+    <xz.version>1.13</xz.version>
 
     <skipTestSources>false</skipTestSources>
 
@@ -305,22 +305,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
           <configuration>
             <skip>true</skip>
           </configuration>
@@ -328,17 +328,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -346,7 +346,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id>
@@ -359,6 +359,10 @@
                   <version>[25,)</version>
                   <message>Mainstay is built with JDK 25: run ./check or ./mainstay, which find it, or set JAVA_HOME.</message>
                 </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Mainstay is built with Maven 3.10: install it, or use ./mvnw.</message>
+                </requireMavenVersion>
                 <dependencyConvergence/>
                 <requireUpperBoundDeps/>
               </rules>
@@ -369,7 +373,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
@@ -393,7 +397,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <googleJavaFormat>

@@ -31,12 +31,15 @@ find_tool() {
   return 1
 }
 
-# Sets MVN to the installed Maven, or to the wrapper in the checkout $here. Without unzip, the wrapper's checksum does not match.
+# Sets MVN to the installed Maven if it is new enough, or else to the wrapper in the checkout $here. Without unzip, the wrapper's checksum does not match.
 find_maven() {
   export MAVEN_OPTS=${MAVEN_OPTS:--XX:+UseSerialGC -Xms1g}
   MVN=mvn
-  if ! command -v mvn > /dev/null && command -v unzip > /dev/null && "$here/mvnw" --version > /dev/null; then MVN=$here/mvnw; fi
-  find_tool "$MVN" maven "to build itself"
+  if [[ $(mvn --version 2> /dev/null) =~ Maven\ (3\.[1-9][0-9]|[4-9]) ]]; then return 0; fi
+  MVN=$here/mvnw
+  find_tool unzip unzip "to download Maven" && "$MVN" --version > /dev/null && return 0
+  echo "mainstay: needs Maven 3.10 or later to build itself, and could not download it. Install it from https://maven.apache.org." >&2
+  return 1
 }
 
 # The class path has every jar in these directories, and Maven does not delete those of other versions.

@@ -50,7 +50,7 @@ find_go_program() {
 }
 
 # Debian 12's rclone cannot serve S3.
-find_s3_server() { rclone serve --help 2> /dev/null | grep -q '^ *s3 ' || find_go_program rclone 1.73.3 github.com/rclone/rclone; }
+find_s3_server() { rclone serve --help 2> /dev/null | grep -q '^ *s3 ' || find_go_program rclone 1.76.1 github.com/rclone/rclone; }
 
 # Sets PROMTOOL. Debian 12 has it only in the package of the Prometheus server.
 find_promtool() {
@@ -82,7 +82,7 @@ find_python_tools() {
 
 find_javascript_checks() {
   [ -x "$TOOLS/javascript-checks/node_modules/.bin/tsc" ] ||
-    npm install --silent --prefix "$TOOLS/javascript-checks" --ignore-scripts eslint@9.39.1 @eslint/js@9.39.1 typescript@5.9.3
+    npm install --silent --prefix "$TOOLS/javascript-checks" --ignore-scripts eslint@10.17.0 @eslint/js@10.0.1 typescript@7.1.2
 }
 
 # $1: needs, as in TEST_NEEDS.
@@ -104,14 +104,14 @@ provide_test_tools() {
   find_postgres || LEFT_OUT[postgres]="PostgreSQL's server programs are missing"
   ! is_left_out root && [ -e /dev/loop-control ] && { grep -qw xfs /proc/filesystems || modprobe xfs; } || LEFT_OUT[xfs]="XFS cannot be mounted"
   find_s3_server || LEFT_OUT[rclone]="rclone 1.65 or later is missing"
-  find_go_program restic 0.18.1 github.com/restic/restic/cmd/restic && ! is_left_out rclone || LEFT_OUT[restic]="restic or rclone is missing"
+  find_go_program restic 0.20.0 github.com/restic/restic/cmd/restic && ! is_left_out rclone || LEFT_OUT[restic]="restic or rclone is missing"
 }
 
 provide_lint_tools() {
   provide_packages "$LINT_NEEDS"
   is_left_out npm || find_javascript_checks || LEFT_OUT[npm]="npm could not install ESLint and TypeScript"
-  go list -C e2e/load -m > /dev/null 2>&1 || LEFT_OUT[go]="Go 1.26 or later is missing"
-  find_site_generator || LEFT_OUT[site]="Zensical could not be installed (it needs Python 3.11)"
+  go list -C e2e/load -m > /dev/null 2>&1 || LEFT_OUT[go]="Go 1.27 or later is missing"
+  find_site_generator || LEFT_OUT[site]="Zensical could not be installed (it needs Python 3.15)"
   has actionlint || find_go_program actionlint 1.7.12 github.com/rhysd/actionlint/cmd/actionlint || LEFT_OUT[actionlint]="actionlint is missing"
 }
 
@@ -141,7 +141,7 @@ require_everything_in_ci() {
 provide_e2e_tools() {
   local classes=$1
   runs() { [[ $classes = '*E2E' || ,$classes =~ ,($1)E2E ]]; }
-  has go || { echo "mainstay: the end-to-end tests need Go 1.26: https://go.dev/dl" >&2; return 1; }
+  has go || { echo "mainstay: the end-to-end tests need Go 1.27: https://go.dev/dl" >&2; return 1; }
   find_tool ssh openssh-client "to copy files to hosts" && find_tool openssl openssl "to create certificates" &&
     find_tool curl curl "to test servers" && find_tool jq jq "to read JSON in scripts" || return 1
   ! runs 'Server|ServerVolumes|Guided|CloudProviders' || find_tool chromium chromium "to test the pages of the server" || return 1

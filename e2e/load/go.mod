@@ -1,3 +1,3 @@
 module mainstay.dev/e2e/load
 
-go 1.25
+go 1.27

@@ -1,5 +1,5 @@
 name: Set up
-description: Installs the JDK and Go, and prepares the runner for playground hosts.
+description: Installs the JDK, Go and Python, and prepares the runner for playground hosts.
 runs:
   using: composite
   steps:
@@ -9,9 +9,12 @@ runs:
         java-version: 25
     - uses: actions/setup-go@v6
       with:
-        go-version: "1.26"
+        go-version: "1.27"
         check-latest: true
         cache: false
+    - uses: actions/setup-python@v6
+      with:
+        python-version-file: .python-version
     # Docker makes the runner drop bridged packets, and the kubelet refuses a machine with swap.
     - shell: bash
       run: |

@@ -1,3 +1,3 @@
 module mainstay.dev/bench/failover/probe
 
-go 1.25
+go 1.27
