@@ -3,6 +3,7 @@ package dev.mainstay.cluster.api;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import java.time.Duration;
@@ -42,6 +43,10 @@ public record ApiLists(
    */
   public List<JsonNode> items(ApiRequest request) {
     return itemsOfEach(List.of(request)).getFirst();
+  }
+
+  public <T> List<T> items(ApiRequest request, Class<T> type) {
+    return GoJson.each(items(request), type);
   }
 
   /** The same for several lists, whose first pages take one SSH command. */

@@ -1,7 +1,5 @@
 package dev.mainstay.cluster.api;
 
-import dev.mainstay.controller.api.Condition;
-import dev.mainstay.controller.api.GoJson;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -25,14 +23,9 @@ public final class Fields {
         .orElse(MissingNode.getInstance());
   }
 
-  /** Whether the condition {@code Ready} of a pod or a Node is true. */
-  public static boolean isReady(JsonNode object) {
-    return Condition.isReady(
-        object
-            .at("/status/conditions")
-            .valueStream()
-            .map(one -> GoJson.read(one, Condition.class))
-            .toList());
+  /** Whether an object of any kind has been deleted, and waits for its finalizers. */
+  public static boolean isTerminating(JsonNode object) {
+    return object.path("metadata").has("deletionTimestamp");
   }
 
   public static String name(JsonNode object) {

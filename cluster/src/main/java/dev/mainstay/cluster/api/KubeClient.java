@@ -2,6 +2,8 @@ package dev.mainstay.cluster.api;
 
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Node;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Output;
@@ -129,6 +131,17 @@ public record KubeClient(
   /** An object or a list; empty if it is missing or unknown. */
   public Optional<JsonNode> tryGet(ApiRequest request) throws InterruptedException {
     return tryRead(List.of(request)).object(request);
+  }
+
+  /** The items of a list; empty if it is unknown. */
+  public <T> List<T> tryList(ApiRequest request, Class<T> type) throws InterruptedException {
+    return tryGet(request).map(list -> GoJson.items(list, type)).orElse(List.of());
+  }
+
+  /** A Node; empty only if the API server reports that it does not exist. */
+  public Optional<Node> findNode(String name) throws InterruptedException {
+    return find(ApiRequest.get(ApiKind.NODE.path("", name)))
+        .map(node -> GoJson.read(node, Node.class));
   }
 
   /** An object or a list that must exist. */

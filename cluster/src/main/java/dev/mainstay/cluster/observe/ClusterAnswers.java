@@ -11,6 +11,7 @@ import dev.mainstay.cluster.observe.ClusterApi.Workload;
 import dev.mainstay.cluster.remote.Excerpt;
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Node;
 import dev.mainstay.model.DnsSpec;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.Quantity;
@@ -26,7 +27,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /** Parses the responses of the Kubernetes API and etcd that {@code cluster.sh} prints. */
 public final class ClusterAnswers {
@@ -300,7 +300,8 @@ public final class ClusterAnswers {
             ? List.of()
             : placement,
         nodes.stream()
-            .filter(ClusterAnswers::acceptsDns)
+            .filter(node ->
+                acceptsDns(new Node.Spec(node.spec().unschedulable(), node.spec().taints())))
             .map(ApiJson::name)
             .collect(Collectors.toCollection(TreeSet::new)),
         Excerpt.of(text("dns-trouble"), 300),
@@ -314,18 +315,13 @@ public final class ClusterAnswers {
         || !Set.of("kubernetes.io/os").containsAll(pod.nodeSelector().keySet());
   }
 
-  /** Whether a CoreDNS pod can be scheduled on {@code node}. */
-  public static boolean acceptsDns(JsonNode node) {
-    return acceptsDns(GoJson.read(node, ApiJson.class));
-  }
-
   /**
-   * CoreDNS tolerates only the masters' taint. Even PreferNoSchedule may send a pod back to its old
-   * node.
+   * Whether a CoreDNS pod can be scheduled on a node. CoreDNS tolerates only the masters' taint.
+   * Even PreferNoSchedule may send a pod back to its old node.
    */
-  private static boolean acceptsDns(ApiJson node) {
-    return !node.spec().unschedulable()
-        && node.spec().taints().stream()
+  public static boolean acceptsDns(Node.Spec node) {
+    return !node.unschedulable()
+        && node.taints().stream()
             .allMatch(taint ->
                 taint.key().equals("node-role.kubernetes.io/control-plane")
                     && taint.effect().equals("NoSchedule"));

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.verify.CheckResult.Check;
 import dev.mainstay.cluster.verify.CheckResult.State;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Address;
@@ -26,7 +27,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Starts a pod on each node, tests what pods need, and deletes the pods. The caller must hold the
@@ -178,7 +178,7 @@ public record RunVerification(
   }
 
   private static CheckResult scheduling(TestPods pods) throws InterruptedException {
-    Predicate<JsonNode> hasNode = pod -> pod.path("spec").has("nodeName");
+    Predicate<Pod> hasNode = pod -> !pod.node().isEmpty();
     return CheckResult.of(
         Check.SCHEDULE,
         "",

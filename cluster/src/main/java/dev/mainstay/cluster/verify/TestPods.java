@@ -9,6 +9,7 @@ import dev.mainstay.cluster.checks.pods.ClusterMessages;
 import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Address;
@@ -29,8 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /** The objects of one test, in a namespace of their own. The caller must hold the cluster lock. */
 record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String namespace) {
@@ -123,14 +122,15 @@ record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String 
    * The pods with this label by name, once all of them are done or the time is up. Empty if the API
    * does not respond.
    */
-  Map<String, JsonNode> awaitPods(String app, Predicate<JsonNode> isDone, Duration timeout)
+  Map<String, Pod> awaitPods(String app, Predicate<Pod> isDone, Duration timeout)
       throws InterruptedException {
-    Map<String, JsonNode> pods = new HashMap<>();
+    Map<String, Pod> pods = new HashMap<>();
     await(
         timeout,
         () -> {
-          Fields.items(api().tryGet(request("pods").with("labelSelector", "app=" + app)))
-              .forEach(pod -> pods.put(Fields.name(pod), pod));
+          api()
+              .tryList(request("pods").with("labelSelector", "app=" + app), Pod.class)
+              .forEach(pod -> pods.put(pod.metadata().name(), pod));
           return !pods.isEmpty() && pods.values().stream().allMatch(isDone);
         });
     return pods;
@@ -145,9 +145,11 @@ record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String 
     }
   }
 
-  static boolean isRunning(JsonNode pod) {
-    return pod.at("/status/containerStatuses/0/state").has("running")
-        && !pod.at("/status/podIPs").isEmpty();
+  static boolean isRunning(Pod pod) {
+    return pod.status().containerStatuses().stream()
+            .limit(1)
+            .anyMatch(container -> container.state().running().isPresent())
+        && !pod.status().podIPs().isEmpty();
   }
 
   /** Why the pod or the claim {@code name} is not ready. */
@@ -169,26 +171,29 @@ record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String 
    */
   List<Server> start(List<NodeSpec> nodes, Duration timeout, List<CheckResult> results)
       throws InterruptedException {
-    Map<String, JsonNode> pods =
+    Map<String, Pod> pods =
         awaitPods(
             "echo",
             pod ->
                 isRunning(pod)
-                    || text(pod, "/status/phase").equals("Failed")
-                    || pod.path("status").findValuesAsString("reason").contains("ImagePullBackOff"),
+                    || pod.hasExited()
+                    || pod.status()
+                        .containers()
+                        .anyMatch(container ->
+                            container.state().waiting().reason().equals("ImagePullBackOff")),
             timeout.plusMillis(50L * nodes.size()));
     Map<NodeSpec, Server> servers = new ConcurrentHashMap<>();
     results.addAll(
         FanOut.map(
             nodes,
             node -> {
-              JsonNode pod = pods.getOrDefault(name(node), MissingNode.getInstance());
+              Pod pod = pods.get(name(node));
               Function<String, CheckResult> result =
                   failure -> CheckResult.of(CheckResult.Check.START, node.name().value(), failure);
-              if (pod.isMissingNode()) {
+              if (pod == null) {
                 return result.apply("the API did not list the pod").as(CheckResult.State.UNKNOWN);
               }
-              if (text(pod, "/status/reason").startsWith("OutOf")) {
+              if (pod.status().reason().startsWith("OutOf")) {
                 return result
                     .apply("the node has no room for another pod")
                     .as(CheckResult.State.UNKNOWN);
@@ -196,10 +201,11 @@ record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String 
               if (!isRunning(pod)) {
                 // Admission control may have added a container, or may insist on a registry.
                 boolean wasChanged =
-                    !text(pod, "/spec/containers/0/imagePullPolicy").equals("IfNotPresent")
-                        || !pod.path("spec")
-                            .findValuesAsString("image")
-                            .equals(List.of(image(node)));
+                    !pod.spec().initContainers().isEmpty()
+                        || !pod.spec().containers().stream()
+                            .map(container -> container.imagePullPolicy() + " " + container.image())
+                            .toList()
+                            .equals(List.of("IfNotPresent " + image(node)));
                 return result
                     .apply(whyPending(name(node)))
                     .as(wasChanged ? CheckResult.State.UNKNOWN : CheckResult.State.FAILED);
@@ -214,12 +220,9 @@ record TestPods(RemoteScripts remote, ClusterSpec spec, NodeSpec master, String 
     return nodes.stream().flatMap(node -> Stream.ofNullable(servers.get(node))).toList();
   }
 
-  private Server serve(NodeSpec node, JsonNode pod) throws InterruptedException {
+  private Server serve(NodeSpec node, Pod pod) throws InterruptedException {
     List<Address> addresses =
-        pod.at("/status/podIPs")
-            .valueStream()
-            .flatMap(ip -> Address.parse(text(ip, "/ip")).stream())
-            .toList();
+        pod.status().podIPs().stream().flatMap(ip -> Address.parse(ip.ip()).stream()).toList();
     List<String> arguments =
         Stream.concat(Stream.of(namespace, name(node)), addresses.stream().map(Address::value))
             .toList();

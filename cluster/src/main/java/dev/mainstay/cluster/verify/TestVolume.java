@@ -89,7 +89,7 @@ record TestVolume(TestPods pods) {
     Optional<NodeSpec> node =
         Optional.ofNullable(pods.awaitPods(NAME, TestPods::isRunning, TIMEOUT).get(NAME))
             .filter(TestPods::isRunning)
-            .flatMap(pod -> pods.spec().nodeNameOf(text(pod, "/spec/nodeName")))
+            .flatMap(pod -> pods.spec().nodeNameOf(pod.node()))
             .flatMap(pods.spec()::node);
     if (node.isEmpty()) {
       return result(pods.whyPending(NAME));

@@ -1,7 +1,5 @@
 package dev.mainstay.controller.api;
 
-import static java.util.Objects.requireNonNullElse;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -14,17 +12,13 @@ public record Condition(
     String status,
     String reason,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) String message,
-    String lastTransitionTime) {
+    String lastTransitionTime,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String lastHeartbeatTime) {
   public static final String READY = "Ready";
 
-  public Condition {
-    reason = requireNonNullElse(reason, "");
-    message = requireNonNullElse(message, "");
-    lastTransitionTime = requireNonNullElse(lastTransitionTime, "");
-  }
-
   public static Condition of(String type, String status, String reason, Instant now) {
-    return new Condition(type, status, reason, "", now.truncatedTo(ChronoUnit.SECONDS).toString());
+    return new Condition(
+        type, status, reason, "", now.truncatedTo(ChronoUnit.SECONDS).toString(), "");
   }
 
   public static Optional<Condition> find(List<Condition> conditions, String type) {

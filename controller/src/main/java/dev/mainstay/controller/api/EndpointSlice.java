@@ -1,17 +1,14 @@
 package dev.mainstay.controller.api;
 
-import static java.util.Objects.requireNonNullElse;
-
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /** An EndpointSlice without its addresses and ports. The controller keeps all of them in memory. */
 public record EndpointSlice(Metadata metadata, String addressType, List<Endpoint> endpoints) {
   /** One backend of a Service. */
-  public record Endpoint(Conditions conditions, String nodeName, @Nullable Target targetRef) {
+  public record Endpoint(Conditions conditions, String nodeName, Optional<Target> targetRef) {
     public Endpoint {
-      conditions = requireNonNullElse(conditions, new Conditions(false, false));
-      nodeName = requireNonNullElse(nodeName, "").intern();
+      nodeName = nodeName.intern();
     }
   }
 
@@ -20,10 +17,6 @@ public record EndpointSlice(Metadata metadata, String addressType, List<Endpoint
 
   /** The pod of an endpoint. */
   public record Target(String name, String uid) {}
-
-  public EndpointSlice {
-    endpoints = requireNonNullElse(endpoints, List.of());
-  }
 
   /** Is equal for the slices of one Service and IP family. */
   public String service() {

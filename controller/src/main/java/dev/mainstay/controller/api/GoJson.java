@@ -2,13 +2,16 @@ package dev.mainstay.controller.api;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
@@ -38,13 +41,22 @@ public final class GoJson {
     return MAPPER.readValue(text.isBlank() ? "{}" : text, type);
   }
 
+  /** Throws {@link IllegalArgumentException} if {@code json} is not a {@code type}. */
+  public static <T> T read(byte[] json, Class<T> type, Class<?>... parameters) {
+    return Json.read(MAPPER, json, type, parameters);
+  }
+
   public static <T> T read(JsonNode tree, Class<T> type) {
     return MAPPER.treeToValue(tree, type);
   }
 
   /** The items of a list. */
-  public static <T> List<T> items(String list, Class<T> type) {
-    return MAPPER.readTree(list).path("items").valueStream().map(item -> read(item, type)).toList();
+  public static <T> List<T> items(JsonNode list, Class<T> type) {
+    return each(list.path("items").values(), type);
+  }
+
+  public static <T> List<T> each(Collection<JsonNode> trees, Class<T> type) {
+    return trees.stream().map(tree -> read(tree, type)).toList();
   }
 
   /** Like {@link #read(String, Class)}, but empty instead of an exception. */
@@ -63,23 +75,32 @@ public final class GoJson {
         DeserializationConfig config,
         BeanDescription.Supplier bean,
         ValueDeserializer<?> standard) {
-      return bean.getBeanClass().isRecord() ? new OrEmpty(standard) : standard;
+      return bean.getBeanClass().isRecord() ? new OrEmpty(standard, bean.getType()) : standard;
     }
   }
 
   private static final class OrEmpty extends DelegatingDeserializer {
-    OrEmpty(ValueDeserializer<?> standard) {
+    private final JavaType type;
+    private volatile @Nullable Object empty;
+
+    OrEmpty(ValueDeserializer<?> standard, JavaType type) {
       super(standard);
+      this.type = type;
     }
 
     @Override
     protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> standard) {
-      return new OrEmpty(standard);
+      return new OrEmpty(standard, type);
     }
 
     @Override
     public Object getEmptyValue(DeserializationContext context) {
-      return context.readTreeAsValue(context.getNodeFactory().objectNode(), handledType());
+      Object known = empty;
+      if (known == null) {
+        known = context.readTreeAsValue(context.getNodeFactory().objectNode(), type);
+        empty = known;
+      }
+      return known;
     }
   }
 }

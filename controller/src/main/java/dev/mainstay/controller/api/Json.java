@@ -19,14 +19,18 @@ public final class Json {
   private Json() {}
 
   /** Throws {@link IllegalArgumentException} if {@code json} is not a {@code type}. */
-  public static <T> T read(byte[] json, Class<T> type, Class<?>... parameters) {
+  public static <T> T read(byte[] json, Class<T> type) {
+    return read(MAPPER, json, type);
+  }
+
+  static <T> T read(JsonMapper mapper, byte[] json, Class<T> type, Class<?>... parameters) {
     try {
       T value =
-          MAPPER.readValue(
+          mapper.readValue(
               json,
               parameters.length == 0
-                  ? MAPPER.constructType(type)
-                  : MAPPER.getTypeFactory().constructParametricType(type, parameters));
+                  ? mapper.constructType(type)
+                  : mapper.getTypeFactory().constructParametricType(type, parameters));
       if (value == null) {
         throw new IllegalArgumentException("the JSON is null");
       }

@@ -1,17 +1,7 @@
 package dev.mainstay.controller.api;
 
-import static java.util.Objects.requireNonNullElse;
-
 /** The Lease that a kubelet renews every ten seconds. */
 public record Lease(Metadata metadata, Spec spec) {
   /** The time is by the node's clock, so it is only compared for equality. */
-  public record Spec(String renewTime) {
-    public Spec {
-      renewTime = requireNonNullElse(renewTime, "");
-    }
-  }
-
-  public Lease {
-    spec = requireNonNullElse(spec, new Spec(""));
-  }
+  public record Spec(String renewTime) {}
 }

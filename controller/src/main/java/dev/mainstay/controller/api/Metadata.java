@@ -1,9 +1,8 @@
 package dev.mainstay.controller.api;
 
-import static java.util.Objects.requireNonNullElse;
-
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The metadata of an object. A missing text is empty. */
 public record Metadata(
@@ -11,22 +10,36 @@ public record Metadata(
     String namespace,
     String uid,
     String resourceVersion,
+    String generateName,
+    String creationTimestamp,
     String deletionTimestamp,
     Map<String, String> labels,
     Map<String, String> annotations,
     List<Owner> ownerReferences) {
   /** An object that owns another one. */
-  public record Owner(String apiVersion, String kind, boolean controller) {}
+  public record Owner(
+      String apiVersion, String kind, String name, String uid, boolean controller) {}
 
-  public Metadata {
-    name = requireNonNullElse(name, "");
-    namespace = requireNonNullElse(namespace, "");
-    uid = requireNonNullElse(uid, "");
-    resourceVersion = requireNonNullElse(resourceVersion, "");
-    deletionTimestamp = requireNonNullElse(deletionTimestamp, "");
-    labels = requireNonNullElse(labels, Map.of());
-    annotations = requireNonNullElse(annotations, Map.of());
-    ownerReferences = requireNonNullElse(ownerReferences, List.of());
+  /** {@code NAMESPACE/NAME}. */
+  public String qualifiedName() {
+    return namespace + "/" + name;
+  }
+
+  public boolean isTerminating() {
+    return !deletionTimestamp.isEmpty();
+  }
+
+  public Optional<Owner> controller() {
+    return ownerReferences.stream().filter(Owner::controller).findFirst();
+  }
+
+  /** Whether one of its owners has one of these kinds. */
+  public boolean isOwnedBy(String... kinds) {
+    return ownerReferences.stream().map(Owner::kind).anyMatch(List.of(kinds)::contains);
+  }
+
+  public boolean hasLabels(Map<String, String> wanted) {
+    return labels.entrySet().containsAll(wanted.entrySet());
   }
 
   /** Empty if the label is missing. */

@@ -1,33 +1,40 @@
 package dev.mainstay.controller.api;
 
-import static java.util.Objects.requireNonNullElse;
-
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** A pod. */
-public record Pod(Metadata metadata, Spec spec) {
+public record Pod(Metadata metadata, Spec spec, PodStatus status) {
   /** Identifies a pod. A later pod with the same name has another UID. */
   public record Ref(String namespace, String name, String uid) {}
 
-  /** The parts of a pod's specification that decide whether it can move. */
+  /**
+   * The parts of a pod's specification that decide where it can run. {@code nodeName} is empty
+   * until it is scheduled.
+   */
   public record Spec(
+      String nodeName,
       List<Volume> volumes,
       List<Container> containers,
       List<Container> initContainers,
+      List<Container> ephemeralContainers,
       List<Toleration> tolerations,
       Map<String, String> nodeSelector,
+      Affinity affinity,
+      List<Affinity.Term> topologySpreadConstraints,
+      Resources resources,
+      Map<String, String> overhead,
       List<Object> resourceClaims) {
-    public Spec {
-      volumes = requireNonNullElse(volumes, List.of());
-      containers = requireNonNullElse(containers, List.of());
-      initContainers = requireNonNullElse(initContainers, List.of());
-      tolerations = requireNonNullElse(tolerations, List.of());
-      nodeSelector = requireNonNullElse(nodeSelector, Map.of());
-      resourceClaims = requireNonNullElse(resourceClaims, List.of());
+    /** Whether a container mounts {@code volume} for writing. */
+    public boolean writesTo(Volume volume) {
+      return Stream.of(containers, initContainers, ephemeralContainers)
+          .flatMap(List::stream)
+          .flatMap(container -> container.volumeMounts().stream())
+          .anyMatch(mount -> mount.name().equals(volume.name()) && !mount.readOnly());
     }
   }
 
@@ -42,8 +49,13 @@ public record Pod(Metadata metadata, Spec spec) {
 
     /** The name of its PersistentVolumeClaim. */
     public Optional<String> claim() {
-      return fields.get("persistentVolumeClaim") instanceof Map<?, ?> source
-          ? Optional.of(String.valueOf(source.get("claimName")))
+      return field("persistentVolumeClaim", "claimName");
+    }
+
+    /** A field of its source; empty if the volume has another type. */
+    public Optional<String> field(String type, String name) {
+      return fields.get(type) instanceof Map<?, ?> source
+          ? Optional.ofNullable(source.get(name)).map(String::valueOf)
           : Optional.empty();
     }
 
@@ -53,31 +65,71 @@ public record Pod(Metadata metadata, Spec spec) {
     }
   }
 
-  /** A container. */
-  public record Container(List<Mount> volumeMounts) {
-    public Container {
-      volumeMounts = requireNonNullElse(volumeMounts, List.of());
-    }
-  }
+  /** A container. Only a sidecar has a restart policy. */
+  public record Container(
+      String image,
+      String imagePullPolicy,
+      String restartPolicy,
+      Resources resources,
+      List<Port> ports,
+      List<Mount> volumeMounts) {}
+
+  /** Quantities by the name of their resource. */
+  public record Resources(Map<String, String> requests) {}
+
+  /** {@code hostPort} is 0 unless the pod takes a port of its node. */
+  public record Port(int hostPort, String protocol, @JsonProperty("hostIP") String hostIp) {}
 
   /** The use of the volume {@code name}. */
   public record Mount(String name, boolean readOnly) {}
 
   /** Without {@code tolerationSeconds}, it lasts forever. */
   public record Toleration(
-      String key, String operator, String value, String effect, @Nullable Long tolerationSeconds) {
-    public Toleration {
-      key = requireNonNullElse(key, "");
-      operator = requireNonNullElse(operator, "");
-      value = requireNonNullElse(value, "");
-      effect = requireNonNullElse(effect, "");
-    }
+      String key, String operator, String value, String effect, Optional<Long> tolerationSeconds) {
 
     public boolean tolerates(Node.Taint taint) {
       return (key.isEmpty() || key.equals(taint.key()))
           && (effect.isEmpty() || effect.equals(taint.effect()))
-          && (operator.equals("Exists") || value.equals(requireNonNullElse(taint.value(), "")));
+          && (operator.equals("Exists") || value.equals(taint.value()));
     }
+  }
+
+  /** {@code NAMESPACE/NAME}. */
+  public String qualifiedName() {
+    return metadata.qualifiedName();
+  }
+
+  /** Empty if it is not scheduled. */
+  public String node() {
+    return spec.nodeName();
+  }
+
+  public boolean isTerminating() {
+    return metadata.isTerminating();
+  }
+
+  public boolean isReady() {
+    return Condition.isReady(status.conditions());
+  }
+
+  /** Whether it is ready, and has not been deleted. */
+  public boolean isInService() {
+    return isReady() && !isTerminating();
+  }
+
+  public boolean hasExited() {
+    return List.of("Succeeded", "Failed").contains(status.phase());
+  }
+
+  /**
+   * Whether it belongs to a DaemonSet or is a static pod. A drain leaves such a pod where it is.
+   */
+  public boolean isAgent() {
+    return metadata.isOwnedBy("DaemonSet", "Node");
+  }
+
+  public String path() {
+    return "/api/v1/namespaces/" + metadata.namespace() + "/pods/" + metadata.name();
   }
 
   public Ref ref() {
@@ -86,10 +138,6 @@ public record Pod(Metadata metadata, Spec spec) {
 
   /** The API version and the kind of its controller, such as {@code apps/v1 ReplicaSet}. */
   public String controller() {
-    return metadata.ownerReferences().stream()
-        .filter(Metadata.Owner::controller)
-        .map(owner -> owner.apiVersion() + " " + owner.kind())
-        .findFirst()
-        .orElse("");
+    return metadata.controller().map(owner -> owner.apiVersion() + " " + owner.kind()).orElse("");
   }
 }

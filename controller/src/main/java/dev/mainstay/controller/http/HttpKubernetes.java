@@ -1,15 +1,15 @@
 package dev.mainstay.controller.http;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.mainstay.controller.api.ApiException;
 import dev.mainstay.controller.api.Condition;
 import dev.mainstay.controller.api.ConfigMap;
 import dev.mainstay.controller.api.EndpointSlice;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.api.Lease;
 import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.api.PersistentVolume;
 import dev.mainstay.controller.api.Pod;
 import dev.mainstay.controller.http.Transport.Request;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ public final class HttpKubernetes extends HttpNodeApi implements Kubernetes {
 
   /** A PersistentVolumeClaim. */
   record Claim(Spec spec) {
-    record Spec(@Nullable String volumeName) {}
+    record Spec(String volumeName) {}
   }
 
   public HttpKubernetes(Transport transport) {
@@ -92,6 +92,7 @@ public final class HttpKubernetes extends HttpNodeApi implements Kubernetes {
             "/api/v1/namespaces/" + namespace + "/persistentvolumeclaims/" + claim,
             Claim.class)
         .map(found -> found.spec().volumeName())
+        .filter(name -> !name.isEmpty())
         .flatMap(name ->
             find("read a volume", "/api/v1/persistentvolumes/" + name, PersistentVolume.class))
         .filter(PersistentVolume::isLocal)
@@ -128,7 +129,7 @@ public final class HttpKubernetes extends HttpNodeApi implements Kubernetes {
   public void stopServing(EndpointSlice slice, List<Integer> positions) {
     List<Object> operations = new ArrayList<>();
     for (int position : positions) {
-      String uid = requireNonNull(slice.endpoints().get(position).targetRef()).uid();
+      String uid = slice.endpoints().get(position).targetRef().orElseThrow().uid();
       String path = "/endpoints/" + position;
       operations.add(Map.of("op", "test", "path", path + "/targetRef/uid", "value", uid));
       operations.add(
@@ -177,7 +178,7 @@ public final class HttpKubernetes extends HttpNodeApi implements Kubernetes {
     return find(what, FENCING, ConfigMap.class)
         .orElseGet(() -> {
           transport.repairRole();
-          return Json.read(transport.send(Request.get(what, FENCING)), ConfigMap.class);
+          return GoJson.read(transport.send(Request.get(what, FENCING)), ConfigMap.class);
         });
   }
 
@@ -189,7 +190,7 @@ public final class HttpKubernetes extends HttpNodeApi implements Kubernetes {
             Map.of("resourceVersion", fencing.metadata().resourceVersion()),
             "data",
             removingEmpty(data));
-    return Json.read(
+    return GoJson.read(
         transport.send(patch("change the ConfigMap mainstay-fencing", FENCING, MERGE, change)),
         ConfigMap.class);
   }

@@ -3,6 +3,7 @@ package dev.mainstay.controller.http;
 import dev.mainstay.controller.api.ApiException;
 import dev.mainstay.controller.api.Condition;
 import dev.mainstay.controller.api.Event;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.api.Lease;
 import dev.mainstay.controller.api.Node;
@@ -51,7 +52,7 @@ public sealed class HttpNodeApi implements NodeApi permits HttpKubernetes {
             "resourceVersion", lease.metadata().resourceVersion(),
             "labels", removingEmpty(labels),
             "annotations", removingEmpty(annotations));
-    return Json.read(
+    return GoJson.read(
         sender.send(
             patch(
                 "change a Lease",
@@ -130,7 +131,7 @@ public sealed class HttpNodeApi implements NodeApi permits HttpKubernetes {
 
   <T> Optional<T> find(String what, String path, Class<T> type) {
     return ignoring(Set.of(ApiException.NOT_FOUND), Request.get(what, path))
-        .map(body -> Json.read(body, type));
+        .map(body -> GoJson.read(body, type));
   }
 
   Optional<byte[]> ignoring(Set<Integer> statuses, Request request) {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.controller.api.ApiException;
 import dev.mainstay.controller.api.EndpointSlice;
-import dev.mainstay.controller.api.Json;
+import dev.mainstay.controller.api.GoJson;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -60,7 +60,7 @@ final class SliceCache {
                     + reached))) {
       working.run();
       for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
-        Change change = Json.read(each.next().getBytes(UTF_8), Change.class);
+        Change change = GoJson.read(each.next().getBytes(UTF_8), Change.class);
         switch (change.type()) {
           case "ADDED", "MODIFIED" -> current.put(key(change.object()), change.object());
           case "DELETED" -> current.remove(key(change.object()));

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The program with which a master's renewal timer reviews the requests for serving certificates. It
@@ -41,7 +42,9 @@ public record ReviewRequests(String input) {
             (_, _) -> true);
     List<String> verdicts = new ArrayList<>();
     for (CertificateSigningRequest request :
-        GoJson.items(String.join("", values("requests")), CertificateSigningRequest.class)) {
+        GoJson.items(
+            GoJson.read(String.join("", values("requests")), JsonNode.class),
+            CertificateSigningRequest.class)) {
       String name = request.metadata().name();
       ServingRules.applicant(request)
           // The name becomes an argument of kubectl, and the node a word of a line.

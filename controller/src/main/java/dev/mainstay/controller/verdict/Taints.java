@@ -7,16 +7,15 @@ import dev.mainstay.controller.api.NodeApi;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /** Makes a Node match the state on its Lease. */
 public record Taints(NodeApi api, InstantSource clock) {
   public static final Node.Taint DEAD =
-      new Node.Taint(NodeRecord.PREFIX + "dead", null, "NoSchedule", null);
+      new Node.Taint(NodeRecord.PREFIX + "dead", "", "NoSchedule", "");
 
   /** The same key with another value belongs to the user. */
   public static final Node.Taint OUT_OF_SERVICE =
-      new Node.Taint("node.kubernetes.io/out-of-service", "mainstay", "NoExecute", null);
+      new Node.Taint(Node.OUT_OF_SERVICE, "mainstay", "NoExecute", "");
 
   public void update(String nodeName) {
     ApiException.retryConflicts(() -> {
@@ -48,8 +47,7 @@ public record Taints(NodeApi api, InstantSource clock) {
 
   private static void set(List<Node.Taint> taints, Node.Taint own, boolean isWanted) {
     if (!isWanted) {
-      taints.removeIf(
-          taint -> taint.key().equals(own.key()) && Objects.equals(taint.value(), own.value()));
+      taints.removeIf(taint -> taint.key().equals(own.key()) && taint.value().equals(own.value()));
     } else if (taints.stream().noneMatch(taint -> taint.key().equals(own.key()))) {
       taints.add(own);
     }

@@ -85,7 +85,7 @@ public record LeaveServices(Kubernetes api, Host host, Jobs jobs) {
     for (EndpointSlice slice : slices) {
       for (int position = 0; position < slice.endpoints().size(); position++) {
         EndpointSlice.Endpoint endpoint = slice.endpoints().get(position);
-        EndpointSlice.Target pod = endpoint.targetRef();
+        EndpointSlice.Target pod = endpoint.targetRef().orElse(null);
         if (endpoint.nodeName().equals(nodeName)
             && endpoint.conditions().serving()
             && pod != null

@@ -8,7 +8,6 @@ import dev.mainstay.controller.verdict.Taints;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Decides which pods may be evicted from a node that may still be running, and which need fencing.
@@ -28,7 +27,7 @@ public final class PodRules {
   private static final Set<String> NEVER_MOVED = Set.of("hostPath", "ephemeral", "csi");
 
   private static final Node.Taint UNREACHABLE =
-      new Node.Taint("node.kubernetes.io/unreachable", null, "NoExecute", null);
+      new Node.Taint("node.kubernetes.io/unreachable", "", "NoExecute", "");
   private static final String NOT_READY = "node.kubernetes.io/not-ready";
   private static final long USUAL_TOLERATION = 300;
 
@@ -36,10 +35,11 @@ public final class PodRules {
 
   /** Whether the pod is safe to run twice, or asks for an eviction within {@code evictAfter}. */
   public static boolean mayEvict(Pod pod, Settings settings) {
-    if (!pod.metadata().deletionTimestamp().isEmpty() || BOUND_TO_NODE.contains(pod.controller())) {
+    if (pod.isTerminating() || BOUND_TO_NODE.contains(pod.controller())) {
       return false;
     }
-    Optional<Long> seconds = toleration(pod, UNREACHABLE).map(Pod.Toleration::tolerationSeconds);
+    Optional<Long> seconds =
+        toleration(pod, UNREACHABLE).flatMap(Pod.Toleration::tolerationSeconds);
     boolean isDefault =
         followsNotReady(pod)
             && seconds
@@ -67,7 +67,7 @@ public final class PodRules {
   public static boolean fits(Pod pod, Node node) {
     return node.isReady()
         && !node.spec().unschedulable()
-        && node.metadata().labels().entrySet().containsAll(pod.spec().nodeSelector().entrySet())
+        && node.metadata().hasLabels(pod.spec().nodeSelector())
         && node.spec().taints().stream()
             .allMatch(taint ->
                 taint.effect().equals("PreferNoSchedule") || toleration(pod, taint).isPresent());
@@ -92,9 +92,9 @@ public final class PodRules {
   }
 
   private static boolean staysOnFencedNode(Pod pod) {
-    return pod.metadata().deletionTimestamp().isEmpty()
+    return !pod.isTerminating()
         && toleration(pod, Taints.OUT_OF_SERVICE)
-            .filter(toleration -> toleration.tolerationSeconds() == null)
+            .filter(toleration -> toleration.tolerationSeconds().isEmpty())
             .isPresent();
   }
 
@@ -114,9 +114,6 @@ public final class PodRules {
 
   private static boolean isHarmless(Pod pod, Pod.Volume volume) {
     return PRIVATE_VOLUMES.contains(volume.type())
-        || (volume.type().equals("hostPath")
-            && Stream.concat(pod.spec().containers().stream(), pod.spec().initContainers().stream())
-                .flatMap(container -> container.volumeMounts().stream())
-                .allMatch(mount -> mount.readOnly() || !mount.name().equals(volume.name())));
+        || (volume.type().equals("hostPath") && !pod.spec().writesTo(volume));
   }
 }

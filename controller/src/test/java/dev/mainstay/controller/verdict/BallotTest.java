@@ -3,7 +3,7 @@ package dev.mainstay.controller.verdict;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.controller.api.Json;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.controller.api.Lease;
 import dev.mainstay.controller.verdict.Ballot.Action;
 import java.time.Instant;
@@ -67,7 +67,7 @@ final class BallotTest {
         """;
     NodeRecord record =
         new NodeRecord(
-            Json.read(json.replace("@", "failover.mainstay.dev").getBytes(UTF_8), Lease.class));
+            GoJson.read(json.replace("@", "failover.mainstay.dev").getBytes(UTF_8), Lease.class));
     Instant now = Instant.ofEpochSecond(1_800_000_010);
     assertThat(Stream.of("m1", "m2", "m3").filter(record::hasVoteOf)).containsExactly("m1");
     assertThat(record.recentReturns(now)).containsExactly(1_800_000_000L);

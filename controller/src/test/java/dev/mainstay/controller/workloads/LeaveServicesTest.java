@@ -8,6 +8,7 @@ import dev.mainstay.controller.api.Pod;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -24,7 +25,7 @@ final class LeaveServicesTest {
       labels.put("service.kubernetes.io/headless", "");
     }
     return new EndpointSlice(
-        new Metadata(name, "shop", "", "", "", labels, Map.of(), List.of()),
+        new Metadata(name, "shop", "", "", "", "", "", labels, Map.of(), List.of()),
         "IPv4",
         Stream.of(endpoints)
             .map(endpoint -> endpoint.split(" ", 3))
@@ -32,7 +33,7 @@ final class LeaveServicesTest {
                 new EndpointSlice.Endpoint(
                     new EndpointSlice.Conditions(words.length == 2, words.length == 2),
                     words[1],
-                    new EndpointSlice.Target(words[0], "")))
+                    Optional.of(new EndpointSlice.Target(words[0], ""))))
             .toList());
   }
 

@@ -3,7 +3,7 @@ package dev.mainstay.controller.workloads;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.controller.api.Json;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.controller.api.Node;
 import dev.mainstay.controller.api.Pod;
 import dev.mainstay.controller.host.Settings;
@@ -24,7 +24,7 @@ final class PodRulesTest {
   }
 
   private static <T> T read(String json, Class<T> type) {
-    return Json.read(json.replace('\'', '"').getBytes(UTF_8), type);
+    return GoJson.read(json.replace('\'', '"').getBytes(UTF_8), type);
   }
 
   private static Pod pod(String owner, String tolerations, String more) {

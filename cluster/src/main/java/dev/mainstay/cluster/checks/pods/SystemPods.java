@@ -1,14 +1,15 @@
 package dev.mainstay.cluster.checks.pods;
 
-import static dev.mainstay.cluster.api.Fields.text;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.health.ClusterHealth;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.remote.Queries;
+import dev.mainstay.controller.api.Condition;
+import dev.mainstay.controller.api.Pod;
+import dev.mainstay.controller.api.PodStatus;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.NodeSpec;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Finds out why a pod of CoreDNS, kube-proxy or the pod network fails on a node that is in service.
@@ -48,12 +48,16 @@ record SystemPods(KubeClient api, Queries queries, ClusterState cluster, ApiCloc
     for (Workload workload : WORKLOADS) {
       withoutNodes(workload).ifPresent(problems::add);
       if (unhealthy.contains(workload.name())) {
-        Fields.items(
-                api.tryGet(
-                    ApiRequest.get("/api/v1/namespaces/" + workload.namespace() + "/pods")
-                        .with("labelSelector", "k8s-app=" + workload.label())))
+        api
+            .tryList(
+                ApiRequest.get("/api/v1/namespaces/" + workload.namespace() + "/pods")
+                    .with("labelSelector", "k8s-app=" + workload.label()),
+                Pod.class)
+            .stream()
             .flatMap(pod ->
-                Optional.ofNullable(byName.get(text(pod, "/spec/nodeName")))
+                Optional.ofNullable(byName.get(pod.node()))
+                    .filter(
+                        _ -> !pod.isTerminating() && !pod.status().containerStatuses().isEmpty())
                     .flatMap(node -> problem(workload, node, pod))
                     .or(() -> unschedulable(workload, pod))
                     .stream())
@@ -93,30 +97,34 @@ record SystemPods(KubeClient api, Queries queries, ClusterState cluster, ApiCloc
                     .formatted(workload.namespace(), workload.name())));
   }
 
-  private Optional<Problem> problem(Workload workload, NodeSpec node, JsonNode pod) {
-    JsonNode container = pod.at("/status/containerStatuses/0");
-    String reason =
-        text(container, "/state/waiting/reason") + text(container, "/state/terminated/reason");
+  private Optional<Problem> problem(Workload workload, NodeSpec node, Pod pod) {
+    PodStatus.Container container = pod.status().containerStatuses().getFirst();
+    PodStatus.State state = container.state();
+    String reason = state.waiting().reason() + state.terminated().reason();
     boolean isUnready =
-        !container.path("ready").asBoolean(false)
-            && clock.isOlder(text(container, "/state/running/startedAt"), Duration.ofSeconds(15));
-    if ((!isUnready && !reason.matches(".*(BackOff|Err|Invalid|OOM).*"))
-        || !text(pod, "/metadata/deletionTimestamp").isEmpty()) {
+        !container.ready()
+            && state
+                .running()
+                .filter(running -> clock.isOlder(running.startedAt(), Duration.ofSeconds(15)))
+                .isPresent();
+    if (!isUnready && !reason.matches(".*(BackOff|Err|Invalid|OOM).*")) {
       return Optional.empty();
     }
     boolean hasLog = isUnready || reason.matches("CrashLoopBackOff|Error");
     String detail =
-        !isUnready && container.findValuesAsString("reason").contains("OOMKilled")
+        !isUnready
+                && List.of(reason, container.lastState().terminated().reason())
+                    .contains("OOMKilled")
             ? "it ran out of memory"
             : hasLog
                 ? queries
                     .run(
                         node,
                         "checks/pods/pod-log",
-                        List.of(text(pod, "/metadata/uid")),
+                        List.of(pod.metadata().uid()),
                         Duration.ofSeconds(10))
                     .orElse("its log is unavailable")
-                : text(container, "/state/waiting/message");
+                : state.waiting().message();
     return Optional.of(
         Problem.error(
             OutcomeError.SYSTEM_POD_FAILING,
@@ -131,13 +139,13 @@ record SystemPods(KubeClient api, Queries queries, ClusterState cluster, ApiCloc
                 "Undo any recent edit of the workload, its ConfigMap or its ClusterRole. If an"
                     + " image is missing, run %s. Then restart the pod with `kubectl -n %s delete"
                     + " pod %s`.",
-                mainstay("apply"), workload.namespace(), Fields.name(pod))));
+                mainstay("apply"), workload.namespace(), pod.metadata().name())));
   }
 
   /** A node that is not Ready would be the more likely cause. */
-  private Optional<Problem> unschedulable(Workload workload, JsonNode pod) {
-    return Optional.of(Fields.condition(pod, "PodScheduled"))
-        .filter(condition -> text(condition, "/reason").equals("Unschedulable"))
+  private Optional<Problem> unschedulable(Workload workload, Pod pod) {
+    return Condition.find(pod.status().conditions(), "PodScheduled")
+        .filter(condition -> condition.reason().equals("Unschedulable"))
         .filter(_ ->
             cluster.facts().api().orElseThrow().nodes().stream()
                 .allMatch(node -> node.ready() && !node.isDeclaredDead()))
@@ -145,8 +153,7 @@ record SystemPods(KubeClient api, Queries queries, ClusterState cluster, ApiCloc
             Problem.error(
                 OutcomeError.SYSTEM_POD_FAILING,
                 workload.name(),
-                "its pod cannot be scheduled: "
-                    + ClusterMessages.quote(text(condition, "/message")),
+                "its pod cannot be scheduled: " + ClusterMessages.quote(condition.message()),
                 "Uncordon a node, make room on one, or undo any recent edit of the workload."));
   }
 }

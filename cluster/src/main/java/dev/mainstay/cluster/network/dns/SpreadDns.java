@@ -2,12 +2,13 @@ package dev.mainstay.cluster.network.dns;
 
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.observe.ClusterAnswers;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.model.NodeSpec;
@@ -17,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Moves one CoreDNS pod to another node if all of them are on one. It does not fail if no other
@@ -58,13 +58,12 @@ record SpreadDns(Duration timeout) implements RunnableAction {
     KubeClient api = KubeClient.doing(DOING, remote, master);
     // A list that is unknown only prolongs the wait, as an empty one does.
     // A pod that is not ready moves first. The others keep responding.
-    List<JsonNode> pods =
-        Fields.items(api.tryGet(PODS))
-            .filter(pod -> !pod.path("metadata").has("deletionTimestamp"))
-            .sorted(Comparator.comparing(Fields::isReady))
+    List<Pod> pods =
+        api.tryList(PODS, Pod.class).stream()
+            .filter(pod -> !pod.isTerminating())
+            .sorted(Comparator.comparing(Pod::isReady))
             .toList();
-    Set<String> nodes =
-        pods.stream().map(pod -> Fields.text(pod, "/spec/nodeName")).collect(Collectors.toSet());
+    Set<String> nodes = pods.stream().map(Pod::node).collect(Collectors.toSet());
     if (nodes.isEmpty() || nodes.contains("")) {
       return Wait.pending(
           "some CoreDNS pods are not scheduled yet; they need a node whose pod network has"
@@ -73,9 +72,9 @@ record SpreadDns(Duration timeout) implements RunnableAction {
     if (pods.size() == 1 || nodes.size() > 1) {
       return Wait.done(false);
     }
-    if (Fields.items(api.tryGet(NODES))
-        .filter(ClusterAnswers::acceptsDns)
-        .allMatch(node -> nodes.contains(Fields.name(node)))) {
+    if (api.tryList(NODES, Node.class).stream()
+        .filter(node -> ClusterAnswers.acceptsDns(node.spec()))
+        .allMatch(node -> nodes.contains(node.name()))) {
       return Wait.pending(
           "no node other than %s is schedulable yet".formatted(String.join("", nodes)));
     }
@@ -83,7 +82,7 @@ record SpreadDns(Duration timeout) implements RunnableAction {
         remote.tryRun(
             master,
             "network/dns/spread",
-            List.of(Fields.name(pods.getFirst())),
+            List.of(pods.getFirst().metadata().name()),
             StepContext.API_DEADLINE);
     if (!output.isSuccess() && output.exit() != NOT_YET) {
       throw RemoteScripts.failure(master, DOING, output);

@@ -3,12 +3,13 @@ package dev.mainstay.cluster.network.policies;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.observe.ClusterApi;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.steps.VerifyCluster;
+import dev.mainstay.controller.api.Pod;
+import dev.mainstay.controller.api.PodStatus;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
@@ -21,7 +22,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
 
 /** Waits until the controller of {@code manifest} has synchronized on {@code nodes}. */
 public record AwaitController(PolicyManifest manifest, List<NodeSpec> nodes)
@@ -74,21 +74,21 @@ public record AwaitController(PolicyManifest manifest, List<NodeSpec> nodes)
     String selector =
         "k8s-app=%s,%s=%s"
             .formatted(PolicyManifest.NAME, ClusterApi.Workload.DIGEST, manifest.digest());
-    List<JsonNode> pods;
+    List<Pod> pods;
     try {
       pods =
           api.items(
-              ApiRequest.get(ApiKind.POD.path("kube-system")).with("labelSelector", selector));
+              ApiRequest.get(ApiKind.POD.path("kube-system")).with("labelSelector", selector),
+              Pod.class);
     } catch (Failure unknown) {
       return nodes.stream().map(node -> node.name() + " (the API did not list the pods)").toList();
     }
     Set<String> ready = new HashSet<>();
     Map<String, String> reasons = new HashMap<>();
-    for (JsonNode pod : pods) {
-      String node = Fields.text(pod, "/spec/nodeName");
-      reasons.put(
-          node, pod.at("/status/containerStatuses/0/state/waiting/reason").asString("starting"));
-      if (Fields.isReady(pod)) {
+    for (Pod pod : pods) {
+      String node = pod.node();
+      reasons.put(node, pod.status().waiting().map(PodStatus.Detail::reason).orElse("starting"));
+      if (pod.isReady()) {
         ready.add(node);
       }
     }

@@ -3,7 +3,8 @@ package dev.mainstay.cluster.nodes.data;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.api.ApiKind;
-import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.controller.api.Metadata;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
@@ -12,7 +13,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
 /** A PersistentVolumeClaim, which users write as {@code NAMESPACE/NAME}. */
 public record ClaimName(String namespace, String name) {
@@ -40,10 +40,16 @@ public record ClaimName(String namespace, String name) {
     return new ClaimName(volume.namespace(), volume.claimName());
   }
 
+  /** {@code claim} is the metadata of a claim, or a reference to it. */
+  public static ClaimName of(Metadata claim) {
+    return new ClaimName(claim.namespace(), claim.name());
+  }
+
   /** The claims that {@code pod} uses. */
-  public static List<ClaimName> usedBy(JsonNode pod) {
-    return pod.at("/spec/volumes").findValuesAsString("claimName").stream()
-        .map(name -> new ClaimName(Fields.namespace(pod), name))
+  public static List<ClaimName> usedBy(Pod pod) {
+    return pod.spec().volumes().stream()
+        .flatMap(volume -> volume.claim().stream())
+        .map(name -> new ClaimName(pod.metadata().namespace(), name))
         .toList();
   }
 

@@ -8,7 +8,11 @@ import dev.mainstay.cluster.api.KubeObject;
 import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.controller.api.AnyObject;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.api.PersistentVolume;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeName;
@@ -20,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Finds the data on the nodes' own disks, from the objects that refer to them. A node need not
@@ -47,38 +50,48 @@ public final class FindNodeData {
 
   /** What is lost if {@code node} leaves, except for the claims that are {@code saved} first. */
   public List<Loss> on(KubernetesName node, Set<ClaimName> saved) {
-    NodeIdentifiers target = new NodeIdentifiers(node.value(), list("", ApiKind.NODE));
+    NodeIdentifiers target = new NodeIdentifiers(node.value(), list("", ApiKind.NODE, Node.class));
     NodeVolumes volumes =
         new NodeVolumes(
             target,
-            list("", ApiKind.PERSISTENT_VOLUME).stream()
+            list("", ApiKind.PERSISTENT_VOLUME, PersistentVolume.class).stream()
                 .filter(volume ->
-                    !saved.contains(ClaimName.of(new LocalVolume(volume)))
-                        || Fields.text(volume, "/status/phase").equals("Released"))
+                    !saved.contains(ClaimName.of(volume.spec().claimRef()))
+                        || volume.status().phase().equals("Released"))
                 .toList());
     List<Loss> found = new ArrayList<>(volumes.pinned());
 
     for (String namespace : volumes.namespacesOfUnpinned()) {
-      found.addAll(volumes.unpinned(namespace, list(namespace, ApiKind.CLAIM, ApiKind.POD)));
+      found.addAll(
+          volumes.unpinned(
+              namespace,
+              list(namespace, ApiKind.CLAIM, AnyObject.class),
+              list(namespace, ApiKind.POD, Pod.class)));
     }
 
-    found.addAll(NodeStorage.ofWorkloads(target, list("", DEPLOYMENT, STATEFUL_SET)));
+    for (ApiKind kind : List.of(DEPLOYMENT, STATEFUL_SET)) {
+      found.addAll(NodeStorage.ofWorkloads(target, list("", kind, NodeStorage.Workload.class)));
+    }
     found.addAll(NodeStorage.ofPods(target, podsOn(node)));
 
     // The schemas of all CRDs would be large.
     for (JsonNode definition : list(ApiRequest.listMetadata(DEFINITIONS))) {
       String resource = Fields.name(definition);
       if (NodeStorage.mayDescribeData(resource)) {
-        found.addAll(NodeStorage.ofResource(target, resource, list("", kindOf(resource))));
+        found.addAll(
+            NodeStorage.ofResource(
+                target, resource, list(ApiRequest.get(kindOf(resource).path("")))));
       }
     }
     return found.stream().distinct().toList();
   }
 
-  private List<JsonNode> podsOn(KubernetesName node) {
-    return list(
-        ApiRequest.get(ApiKind.POD.path(""))
-            .with("fieldSelector", "spec.nodeName=" + node.value()));
+  private List<Pod> podsOn(KubernetesName node) {
+    return GoJson.each(
+        list(
+            ApiRequest.get(ApiKind.POD.path(""))
+                .with("fieldSelector", "spec.nodeName=" + node.value())),
+        Pod.class);
   }
 
   /** The name of {@code node} in the cluster file. */
@@ -88,11 +101,12 @@ public final class FindNodeData {
 
   /** The pods that such data ties to the node, as {@code NAMESPACE/NAME}. */
   public Set<String> tiedPods(KubernetesName node) {
-    NodeIdentifiers target = new NodeIdentifiers(node.value(), list("", ApiKind.NODE));
-    NodeVolumes volumes = new NodeVolumes(target, list("", ApiKind.PERSISTENT_VOLUME));
+    NodeIdentifiers target = new NodeIdentifiers(node.value(), list("", ApiKind.NODE, Node.class));
+    NodeVolumes volumes =
+        new NodeVolumes(target, list("", ApiKind.PERSISTENT_VOLUME, PersistentVolume.class));
     return podsOn(node).stream()
         .filter(pod -> volumes.pins(pod) || NodeStorage.pins(target, pod))
-        .map(Fields::qualifiedName)
+        .map(Pod::qualifiedName)
         .collect(Collectors.toSet());
   }
 
@@ -120,15 +134,9 @@ public final class FindNodeData {
     throw Queries.failed(SUBJECT, "the API server does not serve " + resource);
   }
 
-  /** The objects of {@code kinds} in one namespace, or in all if it is empty. Each has its kind. */
-  private List<JsonNode> list(String namespace, ApiKind... kinds) {
-    List<JsonNode> objects = new ArrayList<>();
-    for (ApiKind kind : kinds) {
-      for (JsonNode item : list(ApiRequest.get(kind.path(namespace)))) {
-        objects.add(((ObjectNode) item).put("kind", kind.kind()));
-      }
-    }
-    return objects;
+  /** The objects of {@code kind} in one namespace, or in all if it is empty. */
+  private <T> List<T> list(String namespace, ApiKind kind, Class<T> type) {
+    return GoJson.each(list(ApiRequest.get(kind.path(namespace))), type);
   }
 
   private List<JsonNode> list(ApiRequest request) {

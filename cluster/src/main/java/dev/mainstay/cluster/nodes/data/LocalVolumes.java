@@ -3,13 +3,12 @@ package dev.mainstay.cluster.nodes.data;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.Fields;
-import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.controller.api.PersistentVolume;
+import dev.mainstay.controller.api.Selector;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import tools.jackson.databind.JsonNode;
 
 /** Finds the PersistentVolumes that are a directory or a disk of one node. */
 public final class LocalVolumes {
@@ -21,15 +20,16 @@ public final class LocalVolumes {
    */
   public static Map<String, List<String>> byNode(ApiLists api) {
     Map<String, List<String>> byNode = new HashMap<>();
-    for (JsonNode volume : api.items(ApiRequest.get(ApiKind.PERSISTENT_VOLUME.path("")))) {
-      JsonNode spec = volume.path("spec");
-      JsonNode terms = spec.at("/nodeAffinity/required/nodeSelectorTerms");
-      boolean isOnHost = spec.has("hostPath") || spec.has("local");
-      terms.findValues("values").stream()
-          .filter(values -> isOnHost || (terms.size() == 1 && values.size() == 1))
-          .flatMap(JsonNode::valueStream)
+    for (PersistentVolume volume : list(api)) {
+      boolean hasOneTerm = volume.affinity().nodeSelectorTerms().size() == 1;
+      volume
+          .affinity()
+          .requirements()
+          .map(Selector.Requirement::values)
+          .filter(values -> volume.isDirectory() || (hasOneTerm && values.size() == 1))
+          .flatMap(List::stream)
           .forEach(node ->
-              byNode.computeIfAbsent(node.asString(""), _ -> new ArrayList<>()).add(name(volume)));
+              byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(volume.claimOrName()));
     }
     return byNode;
   }
@@ -37,19 +37,15 @@ public final class LocalVolumes {
   /** The name of each volume that Kubernetes erases after its claim is deleted, by that claim. */
   public static Map<ClaimName, String> erasedWithClaims(ApiLists api) {
     Map<ClaimName, String> volumes = new HashMap<>();
-    for (JsonNode volume : api.items(ApiRequest.get(ApiKind.PERSISTENT_VOLUME.path("")))) {
-      if (volume.path("spec").has("claimRef")
-          && !Fields.text(volume, "/spec/persistentVolumeReclaimPolicy").equals("Retain")) {
-        volumes.put(ClaimName.of(new LocalVolume(volume)), Fields.name(volume));
+    for (PersistentVolume volume : list(api)) {
+      if (volume.hasClaim() && !volume.spec().persistentVolumeReclaimPolicy().equals("Retain")) {
+        volumes.put(ClaimName.of(volume.spec().claimRef()), volume.metadata().name());
       }
     }
     return volumes;
   }
 
-  private static String name(JsonNode volume) {
-    JsonNode claim = volume.at("/spec/claimRef");
-    return claim.isEmpty()
-        ? Fields.name(volume)
-        : claim.path("namespace").asString("") + "/" + claim.path("name").asString("");
+  private static List<PersistentVolume> list(ApiLists api) {
+    return api.items(ApiRequest.get(ApiKind.PERSISTENT_VOLUME.path("")), PersistentVolume.class);
   }
 }

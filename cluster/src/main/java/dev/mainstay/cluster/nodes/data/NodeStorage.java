@@ -1,7 +1,8 @@
 package dev.mainstay.cluster.nodes.data;
 
-import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.gate.Loss;
+import dev.mainstay.controller.api.Metadata;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.model.BuiltInAddon;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,8 @@ final class NodeStorage {
             .flatMap(object -> Stream.of(object.path("spec"), object.path("status")))
             .flatMap(JsonNode::propertyStream)
             .anyMatch(field ->
-                NODE_FIELD.matcher(field.getKey()).matches() && node.isName(field.getValue()));
+                NODE_FIELD.matcher(field.getKey()).matches()
+                    && node.isName(field.getValue().stringValue("")));
     return isOnNode
         ? List.of(
             Loss.ofNode(
@@ -71,13 +73,18 @@ final class NodeStorage {
         : List.of();
   }
 
-  /** The Deployments and StatefulSets that are pinned to the node and keep data on it. */
-  static List<Loss> ofWorkloads(NodeIdentifiers node, List<JsonNode> workloads) {
+  /** A Deployment or a StatefulSet. */
+  record Workload(Metadata metadata, Spec spec) {
+    record Spec(Pod template) {}
+  }
+
+  /** Those of {@code workloads} that are pinned to the node and keep data on it. */
+  static List<Loss> ofWorkloads(NodeIdentifiers node, List<Workload> workloads) {
     return workloads.stream()
         .flatMap(workload -> {
-          JsonNode pod = workload.at("/spec/template/spec");
-          return describe(node, workload.path("metadata"), pod)
-              .filter(_ -> node.isName(pod.path("nodeName")) || selects(node, pod));
+          Pod.Spec pod = workload.spec().template().spec();
+          return describe(node, workload.metadata(), pod)
+              .filter(_ -> node.isName(pod.nodeName()) || selects(node, pod));
         })
         .toList();
   }
@@ -86,68 +93,57 @@ final class NodeStorage {
    * What the {@code pods} of the node write to its directories. The agents that run on every node
    * keep only state that belongs to that node.
    */
-  static List<Loss> ofPods(NodeIdentifiers node, List<JsonNode> pods) {
+  static List<Loss> ofPods(NodeIdentifiers node, List<Pod> pods) {
     return pods.stream()
-        .filter(pod -> node.isName(pod.at("/spec/nodeName")) && !isAgent(pod))
-        .flatMap(pod -> describe(node, pod.path("metadata"), pod.path("spec")))
+        .filter(pod -> node.isName(pod.node()) && !isAgent(pod))
+        .flatMap(pod -> describe(node, pod.metadata(), pod.spec()))
         .toList();
   }
 
-  /** The Node owns a static pod. The provisioner's helpers create and delete volumes. */
-  private static boolean isAgent(JsonNode pod) {
-    return pod.at("/metadata/ownerReferences").findValuesAsString("kind").stream()
-            .anyMatch(List.of("DaemonSet", "Node")::contains)
-        || Fields.qualifiedName(pod)
-            .startsWith(BuiltInAddon.LOCAL_STORAGE.namespace() + "/helper-pod-");
+  /** The provisioner's helpers create and delete volumes. */
+  private static boolean isAgent(Pod pod) {
+    return pod.isAgent()
+        || pod.qualifiedName().startsWith(BuiltInAddon.LOCAL_STORAGE.namespace() + "/helper-pod-");
   }
 
   /** Whether {@code pod} belongs to a pinned workload that keeps data on the node. */
-  static boolean pins(NodeIdentifiers node, JsonNode pod) {
-    return selects(node, pod.path("spec"))
-        && describe(node, pod.path("metadata"), pod.path("spec")).findAny().isPresent();
+  static boolean pins(NodeIdentifiers node, Pod pod) {
+    return selects(node, pod.spec())
+        && describe(node, pod.metadata(), pod.spec()).findAny().isPresent();
   }
 
-  private static boolean selects(NodeIdentifiers node, JsonNode pod) {
-    return pod.path("nodeSelector")
-            .propertyStream()
+  private static boolean selects(NodeIdentifiers node, Pod.Spec pod) {
+    return pod.nodeSelector().entrySet().stream()
             .anyMatch(label -> node.isSelectedBy(label.getKey(), label.getValue()))
-        || node.isSelectedBy(
-            pod.at("/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution"));
+        || node.isSelectedBy(pod.affinity().nodeAffinity().required());
   }
 
-  private static Stream<Loss> describe(NodeIdentifiers node, JsonNode metadata, JsonNode pod) {
-    String app = Fields.text(metadata, "/labels/app");
+  private static Stream<Loss> describe(NodeIdentifiers node, Metadata metadata, Pod.Spec pod) {
+    String app = metadata.label("app");
     if (app.startsWith("rook-")) {
       return Optional.ofNullable(ROOK.get(app)).stream()
           .map(what -> Loss.ofNode(node.shortName(), app, what));
     }
-    return pod.path("volumes")
-        .valueStream()
-        .filter(volume -> volume.has("hostPath") && isWritten(pod, volume.path("name")))
-        .filter(volume -> !Fields.text(volume, "/hostPath/type").matches("Socket|.*Device"))
-        .map(volume -> Fields.text(volume, "/hostPath/path"))
+    return pod.volumes().stream()
+        .filter(pod::writesTo)
+        .filter(volume -> !volume.field("hostPath", "type").orElse("").matches("Socket|.*Device"))
+        .flatMap(volume -> volume.field("hostPath", "path").stream())
         .filter(path -> !SYSTEM_PATH.matcher(path).matches())
         .map(path ->
             Loss.ofNode(
                 node.shortName(),
                 path,
                 "the directory %s of %s/%s"
-                    .formatted(path, Fields.text(metadata, "/namespace"), workload(metadata))));
+                    .formatted(path, metadata.namespace(), workload(metadata))));
   }
 
   /** A name that stays the same if a pod is recreated. */
-  private static String workload(JsonNode metadata) {
-    String hash = "-" + Fields.text(metadata, "/labels/pod-template-hash");
-    return Optional.of(Fields.text(metadata, "/ownerReferences/0/name"))
-        .filter(owner -> !owner.isEmpty() && metadata.has("generateName"))
-        .map(owner -> owner.replaceFirst(Pattern.quote(hash) + "$", ""))
-        .orElse(Fields.text(metadata, "/name"));
-  }
-
-  private static boolean isWritten(JsonNode pod, JsonNode volume) {
-    return pod.findValues("volumeMounts").stream()
-        .flatMap(JsonNode::valueStream)
-        .anyMatch(
-            mount -> mount.path("name").equals(volume) && !mount.path("readOnly").asBoolean(false));
+  private static String workload(Metadata metadata) {
+    String hash = "-" + metadata.label("pod-template-hash");
+    return metadata.ownerReferences().stream()
+        .findFirst()
+        .filter(_ -> !metadata.generateName().isEmpty())
+        .map(owner -> owner.name().replaceFirst(Pattern.quote(hash) + "$", ""))
+        .orElse(metadata.name());
   }
 }

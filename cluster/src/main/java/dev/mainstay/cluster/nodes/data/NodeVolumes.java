@@ -1,14 +1,17 @@
 package dev.mainstay.cluster.nodes.data;
 
-import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.gate.Loss;
-import dev.mainstay.controller.api.Condition;
+import dev.mainstay.controller.api.AnyObject;
+import dev.mainstay.controller.api.Metadata;
+import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.api.PersistentVolume;
+import dev.mainstay.controller.api.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Finds the PersistentVolumes whose data is on one node.
@@ -18,26 +21,27 @@ import tools.jackson.databind.JsonNode;
  * trace, and its successor starts with an empty directory elsewhere. An unpinned volume therefore
  * counts unless something shows that it was on another node before this one failed.
  */
-record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
-  private static final String AFFINITY = "/spec/nodeAffinity/required";
+record NodeVolumes(NodeIdentifiers node, List<PersistentVolume> volumes) {
   private static final String CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
   /** A pod that was created this soon after its claim is the claim's first pod. */
   private static final Duration FIRST_POD = Duration.ofSeconds(30);
 
   List<Loss> pinned() {
-    return volumes.stream()
-        .filter(volume -> node.isSelectedBy(volume.at(AFFINITY)))
-        .map(volume -> loss(volume, "the local volume " + claimOrName(volume)))
+    return pinnedVolumes()
+        .map(volume -> loss(volume, "the local volume " + volume.claimOrName()))
         .toList();
   }
 
+  private Stream<PersistentVolume> pinnedVolumes() {
+    return volumes.stream().filter(volume -> node.isSelectedBy(volume.affinity()));
+  }
+
   /** Whether {@code pod} uses a pinned volume. */
-  boolean pins(JsonNode pod) {
-    return volumes.stream()
-        .filter(volume -> node.isSelectedBy(volume.at(AFFINITY)))
-        .filter(volume -> namespace(volume).equals(Fields.namespace(pod)))
-        .anyMatch(volume -> uses(pod, Fields.text(volume, "/spec/claimRef/name")));
+  boolean pins(Pod pod) {
+    return pinnedVolumes()
+        .anyMatch(
+            volume -> pod.metadata().namespace().equals(namespace(volume)) && uses(pod, volume));
   }
 
   /** The namespaces with the claims of unpinned volumes. */
@@ -45,51 +49,50 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
     return unpinned().map(NodeVolumes::namespace).distinct().sorted().toList();
   }
 
-  /** The unpinned volumes of {@code namespace}, whose claims and pods are {@code objects}. */
-  List<Loss> unpinned(String namespace, List<JsonNode> objects) {
+  /** The unpinned volumes of {@code namespace}, which has these claims and pods. */
+  List<Loss> unpinned(String namespace, List<AnyObject> claims, List<Pod> pods) {
     return unpinned()
         .filter(volume -> namespace(volume).equals(namespace))
-        .flatMap(volume -> describe(volume, objects).map(what -> loss(volume, what)).stream())
+        .flatMap(volume -> describe(volume, claims, pods).map(what -> loss(volume, what)).stream())
         .toList();
   }
 
-  private Stream<JsonNode> unpinned() {
+  private Stream<PersistentVolume> unpinned() {
     return volumes.stream()
-        .filter(volume -> volume.path("spec").has("hostPath") || volume.path("spec").has("local"))
-        .filter(volume -> !namespace(volume).isEmpty())
-        .filter(volume -> !node.isSelectedBy(volume.at(AFFINITY)) && !isPinnedByName(volume))
-        .filter(volume -> node.maySatisfy(volume.at(AFFINITY)));
+        .filter(volume -> volume.isDirectory() && volume.hasClaim())
+        .filter(volume -> !node.isSelectedBy(volume.affinity()) && !isPinnedByName(volume))
+        .filter(volume -> node.maySatisfy(volume.affinity()));
   }
 
-  private static boolean isPinnedByName(JsonNode volume) {
-    return volume.at(AFFINITY).findValues("key").stream()
-        .anyMatch(key ->
-            key.asString("").matches("(?i).*(hostname|node|node-?(name|id))|metadata[.]name"));
+  private static boolean isPinnedByName(PersistentVolume volume) {
+    return volume
+        .affinity()
+        .requirements()
+        .anyMatch(
+            rule -> rule.key().matches("(?i).*(hostname|node|node-?(name|id))|metadata[.]name"));
   }
 
-  private Optional<String> describe(JsonNode volume, List<JsonNode> objects) {
-    JsonNode claimName = volume.at("/spec/claimRef/name");
-    Optional<JsonNode> claim =
-        ofKind("PersistentVolumeClaim", objects)
-            .filter(one -> one.at("/metadata/name").equals(claimName))
+  private Optional<String> describe(
+      PersistentVolume volume, List<AnyObject> claims, List<Pod> all) {
+    Optional<Metadata> claim =
+        claims.stream()
+            .map(AnyObject::metadata)
+            .filter(one -> one.name().equals(volume.spec().claimRef().name()))
             .findFirst();
-    List<JsonNode> pods =
-        ofKind("Pod", objects)
-            .filter(pod -> pod.at("/spec/nodeName").isString() && uses(pod, claimName.asString("")))
-            .toList();
+    List<Pod> pods =
+        all.stream().filter(pod -> !pod.node().isEmpty() && uses(pod, volume)).toList();
     // The scheduler and provisioners record the node of a volume's first pod in annotations.
-    List<JsonNode> firstNodes =
-        Stream.concat(Stream.of(volume), claim.stream())
-            .flatMap(object -> object.at("/metadata/annotations").propertyStream())
+    List<String> firstNodes =
+        Stream.concat(Stream.of(volume.metadata()), claim.stream())
+            .flatMap(object -> object.annotations().entrySet().stream())
             .filter(annotation -> annotation.getKey().endsWith("/selected-node"))
-            .map(annotation -> annotation.getValue())
+            .map(Map.Entry::getValue)
             .toList();
     String phrase =
         "the %s volume %s"
             .formatted(
-                volume.path("spec").has("local") ? "local" : "hostPath", claimOrName(volume));
-    if (firstNodes.stream().anyMatch(node::isName)
-        || pods.stream().anyMatch(pod -> node.isName(pod.at("/spec/nodeName")))) {
+                volume.spec().local().isPresent() ? "local" : "hostPath", volume.claimOrName());
+    if (Stream.concat(firstNodes.stream(), pods.stream().map(Pod::node)).anyMatch(node::isName)) {
       return Optional.of(phrase);
     }
     boolean isElsewhere =
@@ -101,60 +104,41 @@ record NodeVolumes(NodeIdentifiers node, List<JsonNode> volumes) {
   }
 
   /** The claim of a generic ephemeral volume is named after its pod. */
-  private static boolean uses(JsonNode pod, String claim) {
-    String prefix = Fields.name(pod) + "-";
-    return pod.at("/spec/volumes")
-        .valueStream()
-        .map(volume ->
-            volume.has("ephemeral")
-                ? prefix + volume.path("name").asString("")
-                : Fields.text(volume, "/persistentVolumeClaim/claimName"))
-        .anyMatch(claim::equals);
+  private static boolean uses(Pod pod, PersistentVolume volume) {
+    return pod.spec().volumes().stream()
+        .map(one ->
+            one.type().equals("ephemeral")
+                ? pod.metadata().name() + "-" + one.name()
+                : one.claim().orElse(""))
+        .anyMatch(volume.spec().claimRef().name()::equals);
   }
 
   /** Whether the node has the taint of a master, and none of {@code pods} tolerates it. */
-  private boolean repels(List<JsonNode> pods) {
-    return node.object().stream()
-            .flatMap(object -> object.at("/spec/taints").valueStream())
-            .anyMatch(taint -> taint.path("key").asString("").equals(CONTROL_PLANE))
+  private boolean repels(List<Pod> pods) {
+    return node.object().filter(object -> object.hasTaint(CONTROL_PLANE)).isPresent()
         && pods.stream()
-            .flatMap(pod -> pod.at("/spec/tolerations").valueStream())
-            .noneMatch(toleration ->
-                List.of("", CONTROL_PLANE).contains(toleration.path("key").asString("")));
+            .flatMap(pod -> pod.spec().tolerations().stream())
+            .noneMatch(toleration -> List.of("", CONTROL_PLANE).contains(toleration.key()));
   }
 
-  private boolean isOlderThanFailure(JsonNode pod, JsonNode claim) {
+  private boolean isOlderThanFailure(Pod pod, Metadata claim) {
     Stream<Instant> heartbeats =
-        node.object().stream()
-            .map(object -> Fields.condition(object, Condition.READY))
-            .flatMap(ready -> time(ready.path("lastHeartbeatTime")));
-    return Stream.concat(heartbeats, created(claim).map(time -> time.plus(FIRST_POD)))
-        .anyMatch(limit -> created(pod).anyMatch(limit::isAfter));
+        node.object().flatMap(Node::ready).stream()
+            .flatMap(ready -> time(ready.lastHeartbeatTime()));
+    return Stream.concat(
+            heartbeats, time(claim.creationTimestamp()).map(time -> time.plus(FIRST_POD)))
+        .anyMatch(limit -> time(pod.metadata().creationTimestamp()).anyMatch(limit::isAfter));
   }
 
-  private static Stream<Instant> created(JsonNode object) {
-    return time(object.at("/metadata/creationTimestamp"));
+  private static Stream<Instant> time(String value) {
+    return value.isEmpty() ? Stream.empty() : Stream.of(Instant.parse(value));
   }
 
-  private static Stream<Instant> time(JsonNode value) {
-    return value.isString() ? Stream.of(Instant.parse(value.asString())) : Stream.empty();
+  private static String namespace(PersistentVolume volume) {
+    return volume.spec().claimRef().namespace();
   }
 
-  private static Stream<JsonNode> ofKind(String kind, List<JsonNode> objects) {
-    return objects.stream().filter(object -> object.path("kind").asString("").equals(kind));
-  }
-
-  private static String namespace(JsonNode volume) {
-    return Fields.text(volume, "/spec/claimRef/namespace");
-  }
-
-  private Loss loss(JsonNode volume, String what) {
-    return Loss.ofClaim(node.shortName(), claimOrName(volume), what);
-  }
-
-  private static String claimOrName(JsonNode volume) {
-    return namespace(volume).isEmpty()
-        ? Fields.name(volume)
-        : namespace(volume) + "/" + Fields.text(volume, "/spec/claimRef/name");
+  private Loss loss(PersistentVolume volume, String what) {
+    return Loss.ofClaim(node.shortName(), volume.claimOrName(), what);
   }
 }

@@ -1,25 +1,28 @@
 package dev.mainstay.cluster.nodes.data;
 
 import dev.mainstay.cluster.api.ApiKind;
-import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.api.ApiLists;
+import dev.mainstay.cluster.api.ApiRequest;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Metadata;
+import dev.mainstay.controller.api.Pod;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
-/** Reads the pods that use claims. Pure. */
+/** Finds the pods that use claims. */
 public final class Pods {
   private Pods() {}
 
   /** Those of {@code pods} that use one of {@code claims}, and have not exited. */
-  public static List<JsonNode> using(Collection<ClaimName> claims, List<JsonNode> pods) {
+  public static List<Pod> using(Collection<ClaimName> claims, List<Pod> pods) {
     return pods.stream()
-        .filter(pod -> !hasExited(pod) && ClaimName.usedBy(pod).stream().anyMatch(claims::contains))
+        .filter(
+            pod -> !pod.hasExited() && ClaimName.usedBy(pod).stream().anyMatch(claims::contains))
         .toList();
   }
 
@@ -27,10 +30,10 @@ public final class Pods {
    * Splits {@code claims} into the smallest groups that no pod connects. A group must stay on one
    * node.
    */
-  public static List<List<ClaimName>> groups(List<ClaimName> claims, List<JsonNode> pods) {
+  public static List<List<ClaimName>> groups(List<ClaimName> claims, List<Pod> pods) {
     List<List<ClaimName>> groups =
         claims.stream().map(List::of).collect(Collectors.toCollection(ArrayList::new));
-    for (JsonNode pod : using(claims, pods)) {
+    for (Pod pod : using(claims, pods)) {
       List<List<ClaimName>> connected =
           groups.stream()
               .filter(group -> !Collections.disjoint(group, ClaimName.usedBy(pod)))
@@ -45,54 +48,25 @@ public final class Pods {
     return groups;
   }
 
-  public static boolean hasExited(JsonNode pod) {
-    return List.of("Succeeded", "Failed").contains(Fields.text(pod, "/status/phase"));
+  /** All pods in the namespaces of {@code claims}. */
+  public static List<Pod> beside(Collection<ClaimName> claims, ApiLists api) {
+    List<ApiRequest> requests =
+        claims.stream()
+            .map(claim -> ApiRequest.get(ApiKind.POD.path(claim.namespace())))
+            .distinct()
+            .toList();
+    return GoJson.each(
+        api.itemsOfEach(requests).stream().flatMap(List::stream).toList(), Pod.class);
   }
 
-  /** It also applies to a Node. */
-  public static boolean isReady(JsonNode object) {
-    return Fields.isReady(object) && !isTerminating(object);
-  }
-
-  public static boolean isTerminating(JsonNode object) {
-    return object.path("metadata").has("deletionTimestamp");
-  }
-
-  /** Empty if it is not scheduled. */
-  public static String node(JsonNode pod) {
-    return Fields.text(pod, "/spec/nodeName");
-  }
-
-  public static String path(JsonNode pod) {
-    return ApiKind.POD.path(Fields.namespace(pod), Fields.name(pod));
-  }
-
-  /** The reference to the controller of a pod or a claim. */
-  public static Optional<JsonNode> controller(JsonNode object) {
-    return object
-        .at("/metadata/ownerReferences")
-        .valueStream()
-        .filter(owner -> owner.path("controller").asBoolean(false))
-        .findFirst();
-  }
-
-  /** The path of that controller, if its resource has the usual plural. */
-  public static String controllerPath(JsonNode reference, String namespace) {
-    String kind = Fields.text(reference, "/kind");
-    String singular = kind.toLowerCase(Locale.ROOT);
+  /** The path of a controller, if its resource has the usual plural. */
+  public static String controllerPath(Metadata.Owner reference, String namespace) {
+    String singular = reference.kind().toLowerCase(Locale.ROOT);
     String plural =
         singular.matches(".*(s|x|ch|sh)")
             ? singular + "es"
             : singular.replaceFirst("(?<=[^aeiou])y$", "ie") + "s";
-    return new ApiKind(Fields.text(reference, "/apiVersion"), kind, plural, true)
-        .path(namespace, Fields.text(reference, "/name"));
-  }
-
-  /** Whether the machine of {@code node} is confirmed to be off. */
-  public static boolean isFenced(JsonNode node) {
-    return node.at("/spec/taints")
-            .findValuesAsString("key")
-            .contains("node.kubernetes.io/out-of-service")
-        && !isReady(node);
+    return new ApiKind(reference.apiVersion(), reference.kind(), plural, true)
+        .path(namespace, reference.name());
   }
 }

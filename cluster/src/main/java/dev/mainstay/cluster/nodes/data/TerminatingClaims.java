@@ -3,9 +3,11 @@ package dev.mainstay.cluster.nodes.data;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.cluster.gate.LossError;
+import dev.mainstay.controller.api.AnyObject;
+import dev.mainstay.controller.api.Metadata;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
@@ -14,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The claims that were deleted, and that exist only while a pod uses them. Kubernetes erases their
@@ -33,26 +34,22 @@ public record TerminatingClaims(List<Held> held) {
    */
   public static TerminatingClaims query(ApiLists api) {
     List<ClaimName> deleted =
-        api.items(ApiRequest.listMetadata(ApiKind.CLAIM.path(""))).stream()
-            .filter(Pods::isTerminating)
-            .map(claim -> new ClaimName(Fields.namespace(claim), Fields.name(claim)))
+        api.items(ApiRequest.listMetadata(ApiKind.CLAIM.path("")), AnyObject.class).stream()
+            .map(AnyObject::metadata)
+            .filter(Metadata::isTerminating)
+            .map(ClaimName::of)
             .toList();
     if (deleted.isEmpty()) {
       return new TerminatingClaims(List.of());
     }
     Map<ClaimName, String> volumes = LocalVolumes.erasedWithClaims(api);
 
-    List<ApiRequest> pods =
-        deleted.stream()
-            .map(claim -> ApiRequest.get(ApiKind.POD.path(claim.namespace())))
-            .distinct()
-            .toList();
     List<Held> held = new ArrayList<>();
-    for (JsonNode pod : api.itemsOfEach(pods).stream().flatMap(List::stream).toList()) {
+    for (Pod pod : Pods.beside(deleted, api)) {
       for (ClaimName claim : ClaimName.usedBy(pod)) {
         String volume = volumes.get(claim);
-        if (volume != null && deleted.contains(claim) && !Pods.node(pod).isEmpty()) {
-          held.add(new Held(claim, volume, Fields.qualifiedName(pod), Pods.node(pod)));
+        if (volume != null && deleted.contains(claim) && !pod.node().isEmpty()) {
+          held.add(new Held(claim, volume, pod.qualifiedName(), pod.node()));
         }
       }
     }

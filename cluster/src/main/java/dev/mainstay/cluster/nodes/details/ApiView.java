@@ -4,64 +4,33 @@ import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.api.KubeClient;
-import dev.mainstay.controller.api.Condition;
 import dev.mainstay.controller.api.GoJson;
-import dev.mainstay.controller.api.Metadata;
-import dev.mainstay.controller.api.Node.Taint;
+import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.api.Pod;
+import dev.mainstay.controller.api.PodStatus;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
-/** A Node and its pods. The records follow the JSON of Kubernetes. */
+/** A Node and its pods. */
 record ApiView(Node node, List<Pod> pods) {
-  record Node(Spec spec, Status status) {}
+  static long restarts(Pod pod) {
+    return pod.status().containers().mapToLong(PodStatus.Container::restartCount).sum();
+  }
 
-  record Spec(boolean unschedulable, List<Taint> taints) {}
-
-  record Status(List<Condition> conditions, Map<String, String> allocatable) {}
-
-  record Pods(List<Pod> items) {}
-
-  record PodStatus(
-      String phase,
-      String reason,
-      List<Condition> conditions,
-      List<Container> initContainerStatuses,
-      List<Container> containerStatuses) {}
-
-  record Container(long restartCount, State state) {}
-
-  record State(Waiting waiting) {}
-
-  record Waiting(String reason) {}
-
-  record Pod(Metadata metadata, PodStatus status) {
-    private Stream<Container> containers() {
-      return Stream.concat(
-          status.initContainerStatuses().stream(), status.containerStatuses().stream());
+  /** The most specific word for the state of a pod, such as {@code CrashLoopBackOff}. */
+  static String summary(Pod pod) {
+    PodStatus status = pod.status();
+    if (pod.isTerminating()) {
+      return "Terminating";
     }
-
-    long restarts() {
-      return containers().mapToLong(Container::restartCount).sum();
-    }
-
-    /** The most specific word for its state, such as {@code CrashLoopBackOff}. */
-    String summary() {
-      if (!metadata.deletionTimestamp().isEmpty()) {
-        return "Terminating";
-      }
-      boolean isReady = Condition.isReady(status.conditions());
-      return Stream.concat(
-              Stream.of(status.reason()), containers().map(one -> one.state().waiting().reason()))
-          .filter(reason -> !reason.isEmpty())
-          .findFirst()
-          .orElse(status.phase().equals("Running") && !isReady ? "NotReady" : status.phase());
-    }
+    return Optional.of(status.reason())
+        .filter(reason -> !reason.isEmpty())
+        .or(() -> status.waiting().map(PodStatus.Detail::reason))
+        .orElse(status.phase().equals("Running") && !pod.isReady() ? "NotReady" : status.phase());
   }
 
   /** Throws {@link Failure} if the Node or its pods cannot be read. */
@@ -77,7 +46,7 @@ record ApiView(Node node, List<Pod> pods) {
                     .with("fieldSelector", "spec.nodeName=" + node.value())));
     return new ApiView(
         GoJson.read(api.require(responses.getFirst()), Node.class),
-        GoJson.read(api.require(responses.getLast()), Pods.class).items());
+        GoJson.items(api.require(responses.getLast()), Pod.class));
   }
 
   NodeDetails.NodeObject object() {

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.nodes.details;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
@@ -100,9 +101,9 @@ public record InspectNode(Hosts hosts) {
   }
 
   private static List<NodeDetails.NodePod> pods(
-      List<ApiView.Pod> listed, Optional<List<HostView.Container>> containers) {
-    Map<String, ApiView.Pod> inApi = new HashMap<>();
-    listed.forEach(pod -> inApi.put(pod.metadata().namespace() + "/" + pod.metadata().name(), pod));
+      List<Pod> listed, Optional<List<HostView.Container>> containers) {
+    Map<String, Pod> inApi = new HashMap<>();
+    listed.forEach(pod -> inApi.put(pod.qualifiedName(), pod));
     Map<String, List<HostView.Container>> onHost =
         containers.orElse(List.of()).stream()
             .collect(Collectors.groupingBy(HostView.Container::pod));
@@ -118,7 +119,7 @@ public record InspectNode(Hosts hosts) {
   }
 
   private static NodeDetails.NodePod pod(
-      String key, Optional<ApiView.Pod> listed, Optional<List<HostView.Container>> containers) {
+      String key, Optional<Pod> listed, Optional<List<HostView.Container>> containers) {
     String[] names = key.split("/", 2);
     long restarts =
         containers.orElse(List.of()).stream()
@@ -132,9 +133,9 @@ public record InspectNode(Hosts hosts) {
     return new NodeDetails.NodePod(
         names[0],
         names[1],
-        listed.map(ApiView.Pod::summary),
+        listed.map(ApiView::summary),
         containers.map(
             all -> all.stream().filter(one -> one.state().equals("CONTAINER_RUNNING")).count()),
-        Math.max(restarts, listed.map(ApiView.Pod::restarts).orElse(0L)));
+        Math.max(restarts, listed.map(ApiView::restarts).orElse(0L)));
   }
 }

@@ -5,13 +5,14 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.nodes.data.TerminatingClaims;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Node;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.model.ClusterSpec;
@@ -27,7 +28,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -324,32 +324,34 @@ public final class DrainNode {
   public boolean undrain(NodeSpec node) throws InterruptedException {
     KubeClient api =
         KubeClient.doing("uncordoning " + node.name(), remote, controlPlane.readyMaster());
-    String name = spec.kubernetesName(node).value();
-    JsonNode found = api.get(ApiRequest.get(ApiKind.NODE.path("", name)));
-    api.change(List.of(undrain(name, leaving(found))));
+    Node found =
+        GoJson.read(
+            api.get(ApiRequest.get(ApiKind.NODE.path("", spec.kubernetesName(node).value()))),
+            Node.class);
+    api.change(List.of(undrain(spec.kubernetesName(node).value(), found)));
     return leaving(found).equals("cordoned");
   }
 
   /** Whether Mainstay has begun to drain {@code node}. */
-  public static boolean isMarked(JsonNode node) {
+  public static boolean isMarked(Node node) {
     return !leaving(node).isEmpty();
   }
 
   /** The request that reverts the mark and the cordon of a drain. */
-  public static ApiRequest undrain(JsonNode node) {
-    return undrain(Fields.name(node), leaving(node));
+  public static ApiRequest undrain(Node node) {
+    return undrain(node.name(), node);
   }
 
-  private static ApiRequest undrain(String node, String leaving) {
+  private static ApiRequest undrain(String name, Node node) {
     ObjectNode patch = JsonMapper.shared().createObjectNode();
     patch.withObject("/metadata/annotations").putNull(LEAVING);
-    if (leaving.equals("true")) {
+    if (leaving(node).equals("true")) {
       patch.putObject("spec").putNull("unschedulable");
     }
-    return ApiRequest.merge(ApiKind.NODE.path("", node), patch);
+    return ApiRequest.merge(ApiKind.NODE.path("", name), patch);
   }
 
-  private static String leaving(JsonNode node) {
-    return node.at("/metadata/annotations").path(LEAVING).asString("");
+  private static String leaving(Node node) {
+    return node.metadata().annotation(LEAVING);
   }
 }

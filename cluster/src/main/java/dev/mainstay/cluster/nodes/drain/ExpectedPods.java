@@ -3,11 +3,11 @@ package dev.mainstay.cluster.nodes.drain;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.nodes.data.FindNodeData;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesName;
 import java.util.ArrayList;
@@ -19,8 +19,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -43,8 +41,8 @@ record ExpectedPods(RemoteScripts remote, ControlPlane controlPlane, KubernetesN
     Map<String, Integer> expected = new TreeMap<>();
     String recorded =
         api()
-            .find(ApiRequest.get(ApiKind.NODE.path("", node.value())))
-            .map(found -> found.at("/metadata/annotations").path(ANNOTATION).asString(""))
+            .findNode(node.value())
+            .map(found -> found.metadata().annotation(ANNOTATION))
             .orElse("");
     for (String entry : recorded.strip().split(" ", -1)) {
       if (entry.matches("[^=]+=\\d{1,9}")) {
@@ -82,11 +80,11 @@ record ExpectedPods(RemoteScripts remote, ControlPlane controlPlane, KubernetesN
   /** A line for each workload, which says why one of its pods is not ready. */
   String explain(List<Replicas> workloads) throws InterruptedException {
     ApiLists api = new ApiLists("the pods", remote, List.of(controlPlane.readyMaster()));
-    Map<String, List<JsonNode>> listed = new HashMap<>();
-    Function<String, List<JsonNode>> podsIn =
+    Map<String, List<Pod>> listed = new HashMap<>();
+    Function<String, List<Pod>> podsIn =
         namespace ->
             listed.computeIfAbsent(
-                namespace, _ -> api.items(ApiRequest.get(ApiKind.POD.path(namespace))));
+                namespace, _ -> api.items(ApiRequest.get(ApiKind.POD.path(namespace)), Pod.class));
     List<String> lines = new ArrayList<>();
     for (Replicas one : workloads) {
       lines.add(
@@ -95,15 +93,14 @@ record ExpectedPods(RemoteScripts remote, ControlPlane controlPlane, KubernetesN
     return String.join("\n", lines);
   }
 
-  private static String why(Function<String, List<JsonNode>> podsIn, Replicas workload) {
+  private static String why(Function<String, List<Pod>> podsIn, Replicas workload) {
     String[] parts = workload.workload().split("/", 3);
     try {
       return podsIn.apply(parts[0]).stream()
-          .filter(pod -> !pod.at("/metadata/deletionTimestamp").isString())
+          .filter(pod -> !pod.isTerminating())
           .filter(pod ->
-              pod.at("/metadata/ownerReferences")
-                  .valueStream()
-                  .anyMatch(owner -> owner.path("name").asString("").equals(parts[2])))
+              pod.metadata().ownerReferences().stream()
+                  .anyMatch(owner -> owner.name().equals(parts[2])))
           .flatMap(pod -> why(pod).stream())
           .findFirst()
           .orElse("its controller has not created the missing pods");
@@ -113,22 +110,23 @@ record ExpectedPods(RemoteScripts remote, ControlPlane controlPlane, KubernetesN
   }
 
   /** Empty if the pod is ready. The state of a container says more than a condition. */
-  private static Optional<String> why(JsonNode pod) {
-    return Stream.concat(
-            Stream.of("initContainerStatuses", "containerStatuses")
-                .flatMap(key -> pod.path("status").path(key).findValues("waiting").stream()),
-            pod.at("/status/conditions")
-                .valueStream()
-                .filter(condition -> condition.path("status").asString("").equals("False")))
-        .filter(state -> state.has("reason"))
-        .findFirst()
-        .map(state ->
-            "%s is not ready: %s %s"
-                .formatted(
-                    Fields.name(pod),
-                    state.path("reason").asString(""),
-                    state.has("message") ? "(" + state.path("message").asString("") + ")" : "")
-                .replaceAll("\\p{Cntrl}+", " ")
-                .strip());
+  private static Optional<String> why(Pod pod) {
+    return pod.status()
+        .waiting()
+        .map(state -> describe(pod, state.reason(), state.message()))
+        .or(() ->
+            pod.status().conditions().stream()
+                .filter(one -> one.status().equals("False") && !one.reason().isEmpty())
+                .findFirst()
+                .map(one -> describe(pod, one.reason(), one.message())));
+  }
+
+  private static String describe(Pod pod, String reason, String message) {
+    String text =
+        pod.metadata().name()
+            + " is not ready: "
+            + reason
+            + (message.isEmpty() ? "" : " (" + message + ")");
+    return text.replaceAll("\\p{Cntrl}+", " ");
   }
 }

@@ -3,13 +3,12 @@ package dev.mainstay.cluster.nodes.drain;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.Fields;
-import dev.mainstay.cluster.api.Selectors;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.controller.api.DisruptionBudget;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -22,9 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Finds, before a run starts, the pods that a drain cannot evict because of a PodDisruptionBudget.
@@ -60,9 +57,9 @@ public record FindBlockingBudgets(Hosts hosts) {
 
   /** {@code nodes} are the names of Node objects. */
   static List<Problem> problems(ApiLists api, List<String> nodes) {
-    Map<String, List<JsonNode>> budgets =
-        api.items(ApiRequest.get("/apis/policy/v1/poddisruptionbudgets")).stream()
-            .collect(Collectors.groupingBy(Fields::namespace));
+    Map<String, List<DisruptionBudget>> budgets =
+        api.items(ApiRequest.get(DisruptionBudget.PATH), DisruptionBudget.class).stream()
+            .collect(Collectors.groupingBy(budget -> budget.metadata().namespace()));
     if (budgets.isEmpty()) {
       return List.of();
     }
@@ -73,20 +70,18 @@ public record FindBlockingBudgets(Hosts hosts) {
         ApiRequest.get(ApiKind.POD.path("")),
         "status.phase=Running",
         (node, pod) -> {
-          // a drain leaves these pods where they are
-          if (Set.of("DaemonSet", "Node")
-              .contains(Fields.text(pod, "/metadata/ownerReferences/0/kind"))) {
+          if (pod.isAgent()) {
             return;
           }
-          List<JsonNode> its =
-              budgets.getOrDefault(Fields.namespace(pod), List.of()).stream()
-                  .filter(budget -> Selectors.selects(budget.at("/spec/selector"), pod))
+          List<DisruptionBudget> its =
+              budgets.getOrDefault(pod.metadata().namespace(), List.of()).stream()
+                  .filter(budget -> budget.covers(pod))
                   .toList();
-          obstacle(node.split("[.]", 2)[0], its, Fields.isReady(pod))
+          obstacle(node.split("[.]", 2)[0], its, pod.isReady())
               .ifPresent(obstacle ->
                   blocked
                       .computeIfAbsent(obstacle, _ -> new ArrayList<>())
-                      .add(Fields.qualifiedName(pod)));
+                      .add(pod.qualifiedName()));
         });
     List<Problem> problems = new ArrayList<>();
     blocked.forEach((obstacle, pods) ->
@@ -105,11 +100,15 @@ public record FindBlockingBudgets(Hosts hosts) {
     return problems;
   }
 
-  private static Optional<Obstacle> obstacle(String node, List<JsonNode> budgets, boolean isReady) {
+  private static Optional<Obstacle> obstacle(
+      String node, List<DisruptionBudget> budgets, boolean isReady) {
     if (budgets.isEmpty()) {
       return Optional.empty();
     }
-    String names = budgets.stream().map(Fields::qualifiedName).collect(Collectors.joining(" and "));
+    String names =
+        budgets.stream()
+            .map(budget -> budget.metadata().qualifiedName())
+            .collect(Collectors.joining(" and "));
     if (budgets.size() > 1) {
       return Optional.of(
           new Obstacle(
@@ -119,14 +118,14 @@ public record FindBlockingBudgets(Hosts hosts) {
                   + " select the same pods, which prevents their eviction",
               "Make sure that only one PodDisruptionBudget selects these pods."));
     }
-    JsonNode budget = budgets.getFirst();
-    int healthy = budget.at("/status/currentHealthy").asInt(0);
-    int required = budget.at("/status/desiredHealthy").asInt(0);
-    int expected = budget.at("/status/expectedPods").asInt(0);
+    DisruptionBudget budget = budgets.getFirst();
+    int healthy = budget.status().currentHealthy();
+    int required = budget.status().desiredHealthy();
+    int expected = budget.status().expectedPods();
     boolean mayEvictUnhealthy =
-        Fields.text(budget, "/spec/unhealthyPodEvictionPolicy").equals("AlwaysAllow")
+        budget.spec().unhealthyPodEvictionPolicy().equals("AlwaysAllow")
             || (healthy >= required && required > 0);
-    if (budget.at("/status/disruptionsAllowed").asInt(0) > 0 || (!isReady && mayEvictUnhealthy)) {
+    if (budget.status().disruptionsAllowed() > 0 || (!isReady && mayEvictUnhealthy)) {
       return Optional.empty();
     }
     return Optional.of(

@@ -3,14 +3,11 @@ package dev.mainstay.cluster.nodes.drain;
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.PlanError;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.controller.api.GoJson;
-import dev.mainstay.controller.api.Metadata;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -70,9 +67,8 @@ public record FindLonePods(Hosts hosts) {
         ApiRequest.listMetadata(ApiKind.POD.path("")),
         "status.phase!=Succeeded,status.phase!=Failed",
         (node, pod) -> {
-          Metadata metadata = GoJson.read(pod.path("metadata"), Metadata.class);
-          if (metadata.ownerReferences().isEmpty() && metadata.deletionTimestamp().isEmpty()) {
-            lone.computeIfAbsent(node, _ -> new ArrayList<>()).add(Fields.qualifiedName(pod));
+          if (pod.metadata().ownerReferences().isEmpty() && !pod.isTerminating()) {
+            lone.computeIfAbsent(node, _ -> new ArrayList<>()).add(pod.qualifiedName());
           }
         });
     return lone;

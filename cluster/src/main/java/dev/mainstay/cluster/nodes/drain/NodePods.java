@@ -2,7 +2,8 @@ package dev.mainstay.cluster.nodes.drain;
 
 import dev.mainstay.cluster.api.ApiLists;
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.model.Failure;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -30,7 +31,7 @@ final class NodePods {
       List<String> nodes,
       ApiRequest list,
       String selector,
-      BiConsumer<String, JsonNode> consumer) {
+      BiConsumer<String, Pod> consumer) {
     for (List<String> batch :
         nodes.stream().gather(Gatherers.windowFixed(NODES_PER_BATCH)).toList()) {
       // The API server's cache has an index by node, whereas etcd would have to return every pod.
@@ -43,8 +44,8 @@ final class NodePods {
                       .toList())
               .iterator();
       for (String node : batch) {
-        lists.next().stream()
-            .sorted(Comparator.comparing(Fields::qualifiedName))
+        GoJson.each(lists.next(), Pod.class).stream()
+            .sorted(Comparator.comparing(Pod::qualifiedName))
             .forEach(pod -> consumer.accept(node, pod));
       }
     }

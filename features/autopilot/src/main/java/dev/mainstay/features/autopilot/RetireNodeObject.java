@@ -1,14 +1,13 @@
 package dev.mainstay.features.autopilot;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.steps.ApiScript;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
-import dev.mainstay.controller.api.Page;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Node;
 import dev.mainstay.controller.api.Pod;
 import dev.mainstay.controller.http.HttpKubernetes;
 import dev.mainstay.controller.workloads.PodRules;
@@ -27,9 +26,10 @@ record RetireNodeObject(String node) implements RunnableAction {
   public boolean run(StepContext context, Progress progress) throws InterruptedException {
     boolean isStateful = hasStatefulPods(context.api("listing the pods of " + node));
     KubeClient api = context.api("retiring " + node);
-    String path = ApiKind.NODE.path("", node);
+
     boolean stays =
-        isStateful && api.find(ApiRequest.get(path)).filter(found -> !isFenced(found)).isPresent();
+        isStateful
+            && api.findNode(node).filter(found -> !found.hasTaint(Node.OUT_OF_SERVICE)).isPresent();
     // The verdict is stored on the Lease.
     api.change(List.of(ApiRequest.delete(HttpKubernetes.LEASES + "/" + node)));
     if (!stays) {
@@ -45,15 +45,8 @@ record RetireNodeObject(String node) implements RunnableAction {
         .put("node.kubernetes.io/exclude-from-external-load-balancers", "true")
         .putNull("kubernetes.io/os")
         .putNull("beta.kubernetes.io/os");
-    api.change(List.of(ApiRequest.merge(path, patch)));
+    api.change(List.of(ApiRequest.merge(ApiKind.NODE.path("", node), patch)));
     return true;
-  }
-
-  private static boolean isFenced(JsonNode found) {
-    return found
-        .at("/spec/taints")
-        .findValuesAsString("key")
-        .contains("node.kubernetes.io/out-of-service");
   }
 
   boolean hasStatefulPods(KubeClient api) throws InterruptedException {
@@ -63,7 +56,6 @@ record RetireNodeObject(String node) implements RunnableAction {
                 .with(
                     "fieldSelector",
                     "spec.nodeName=" + node + ",status.phase!=Succeeded,status.phase!=Failed"));
-    return Page.read(pods.toString().getBytes(UTF_8), Pod.class).items().stream()
-        .anyMatch(PodRules::isStateful);
+    return GoJson.items(pods, Pod.class).stream().anyMatch(PodRules::isStateful);
   }
 }

@@ -1,20 +1,26 @@
 package dev.mainstay.features.ingress;
 
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Pod;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** The pods of the ingress. */
-record TraefikPods(JsonNode list) {
+record TraefikPods(List<Pod> pods) {
   static final ApiRequest QUERY =
       ApiRequest.get("/api/v1/namespaces/traefik/pods")
           .with("labelSelector", "app.kubernetes.io/name=traefik");
+
+  TraefikPods(JsonNode list) {
+    this(GoJson.items(list, Pod.class));
+  }
 
   /** Returns false if the pods do not meet {@code condition} in time. */
   static boolean await(
@@ -27,15 +33,13 @@ record TraefikPods(JsonNode list) {
         .isDone();
   }
 
-  Stream<JsonNode> on(String node) {
-    return list.path("items")
-        .valueStream()
-        .filter(pod -> Fields.text(pod, "/spec/nodeName").equals(node));
+  Stream<Pod> on(String node) {
+    return pods.stream().filter(pod -> pod.node().equals(node));
   }
 
   /** Why Traefik does not serve on {@code node}; empty if it is ready. */
   Optional<String> problem(String node) {
-    if (on(node).anyMatch(Fields::isReady)) {
+    if (on(node).anyMatch(Pod::isReady)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -47,8 +51,7 @@ record TraefikPods(JsonNode list) {
                     + " port 80 or 443"));
   }
 
-  private static String reason(JsonNode pod) {
-    String reason = Fields.text(pod, "/status/containerStatuses/0/state/waiting/reason");
-    return reason.isEmpty() ? "" : " (" + reason + ")";
+  private static String reason(Pod pod) {
+    return pod.status().waiting().map(state -> " (" + state.reason() + ")").orElse("");
   }
 }

@@ -15,6 +15,8 @@ import dev.mainstay.cluster.observe.NodeRemoval;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -122,14 +124,13 @@ public final class VolumeContext {
   }
 
   /** The pods that use one of the claims and have not exited. */
-  public List<JsonNode> podsUsing(List<ClaimName> claims) {
-    List<ApiRequest> requests =
-        claims.stream()
-            .map(claim -> ApiRequest.get(ApiKind.POD.path(claim.namespace())))
-            .distinct()
-            .toList();
-    return Pods.using(
-        claims, lists().itemsOfEach(requests).stream().flatMap(List::stream).toList());
+  public List<Pod> podsUsing(List<ClaimName> claims) {
+    return Pods.using(claims, Pods.beside(claims, lists()));
+  }
+
+  /** A Node; empty only if it does not exist. */
+  public Optional<Node> findNode(String name) throws InterruptedException {
+    return KubeClient.checking("the volumes", remote, masters).findNode(name);
   }
 
   /** An object; empty only if it does not exist. */

@@ -2,7 +2,8 @@ package dev.mainstay.features.addons.helm;
 
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeObject;
-import dev.mainstay.cluster.nodes.data.Pods;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Pod;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -48,7 +49,7 @@ final class Causes {
                     .valueStream()
                     .anyMatch(owner ->
                         belongs(text(owner, "kind"), pod.id().namespace(), text(owner, "name"))))
-        .filter(pod -> !Pods.isTerminating(pod.tree()) && !isReady(pod.tree()))
+        .filter(pod -> !Fields.isTerminating(pod.tree()) && !isReady(pod.tree()))
         .sorted(
             Comparator.comparing(
                     (KubeObject pod) -> text(pod.tree().path("metadata"), "creationTimestamp"))
@@ -135,7 +136,8 @@ final class Causes {
   }
 
   private static boolean isReady(JsonNode pod) {
-    return Fields.text(pod, "/status/phase").equals("Succeeded") || Fields.isReady(pod);
+    return Fields.text(pod, "/status/phase").equals("Succeeded")
+        || GoJson.read(pod, Pod.class).isReady();
   }
 
   private static String reason(JsonNode node) {

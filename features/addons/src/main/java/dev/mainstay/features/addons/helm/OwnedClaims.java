@@ -9,8 +9,8 @@ import dev.mainstay.cluster.api.ObjectId;
 import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.nodes.data.LocalVolumes;
-import dev.mainstay.cluster.nodes.data.Pods;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.controller.api.AnyObject;
 import dev.mainstay.features.addons.objects.ApiKinds;
 import dev.mainstay.features.addons.objects.FieldChange;
 import dev.mainstay.features.addons.objects.LiveObjects;
@@ -107,10 +107,10 @@ final class OwnedClaims {
 
   /** A generic ephemeral volume is meant to end with its pod. */
   private static boolean isEphemeral(KubeObject claim) {
-    return Pods.controller(claim.tree())
-        .filter(owner ->
-            Fields.text(owner, "/kind").equals("Pod")
-                && claim.id().name().startsWith(Fields.text(owner, "/name") + "-"))
+    return AnyObject.metadata(claim.tree())
+        .controller()
+        .filter(
+            owner -> owner.kind().equals("Pod") && claim.id().name().startsWith(owner.name() + "-"))
         .isPresent();
   }
 

@@ -59,7 +59,7 @@ final class SimulatedApi {
 
   private static Metadata metadata(
       String name, String version, Map<String, String> labels, Map<String, String> annotations) {
-    return new Metadata(name, "", name, version, "", labels, annotations, List.of());
+    return new Metadata(name, "", name, version, "", "", "", labels, annotations, List.of());
   }
 
   void register(Machine machine) {
@@ -153,8 +153,9 @@ final class SimulatedApi {
             Map.of(Shutdowns.MARK, machine.hasAnnouncedShutdown ? "boot" : "")),
         new Node.Spec(machine.isCordonedByPerson || machine.isDrained, taints(machine)),
         new Node.Status(
-            List.of(new Condition("Ready", isReady ? "True" : "Unknown", "", "", "")),
-            new Node.Info("boot")));
+            List.of(new Condition("Ready", isReady ? "True" : "Unknown", "", "", "", "")),
+            new Node.Info("boot"),
+            Map.of()));
   }
 
   private static void requireVersion(Metadata read, @Nullable Object current) {
@@ -342,7 +343,7 @@ final class SimulatedApi {
                       new EndpointSlice.Conditions(
                           !unready.contains(node), !unready.contains(node)),
                       node,
-                      new EndpointSlice.Target(Kind.WEB.name(), node)))
+                      Optional.of(new EndpointSlice.Target(Kind.WEB.name(), node))))
               .toList();
       return List.of(
           new EndpointSlice(metadata("web", "1", Map.of(), Map.of()), "IPv4", endpoints));

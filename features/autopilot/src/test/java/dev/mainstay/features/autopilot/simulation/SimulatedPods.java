@@ -1,18 +1,22 @@
 package dev.mainstay.features.autopilot.simulation;
 
-import dev.mainstay.controller.api.Metadata;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.controller.api.Pod;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 
 /** The kinds of pods in the simulation. Only one of them may be evicted early. */
 final class SimulatedPods {
-  private static final List<Pod.Toleration> DEFAULTS =
-      Stream.of("not-ready", "unreachable")
-          .map(key ->
-              new Pod.Toleration("node.kubernetes.io/" + key, "Exists", "", "NoExecute", 300L))
-          .toList();
+  private static final String POD =
+      """
+      {"metadata": {"name": "%s", "namespace": "shop", "uid": "%s", "resourceVersion": "1",
+         "ownerReferences": [{"apiVersion": "%s", "kind": "%s", "controller": true}]},
+       "spec": {"volumes": [{"name": "data", "%s": {"claimName": "data"}}],
+         "containers": [{"volumeMounts": [{"name": "data"}]}],
+         "tolerations": [
+           {"key": "node.kubernetes.io/not-ready", "operator": "Exists", "effect": "NoExecute",
+            "tolerationSeconds": 300},
+           {"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute",
+            "tolerationSeconds": 300}]}}
+      """;
 
   enum Kind {
     WEB("apps/v1", "ReplicaSet", "emptyDir"),
@@ -36,23 +40,7 @@ final class SimulatedPods {
 
   /** Its name is the kind, and its UID is the name of the node. */
   static Pod of(Kind kind, String node) {
-    return new Pod(
-        new Metadata(
-            kind.name(),
-            "shop",
-            node,
-            "1",
-            "",
-            Map.of(),
-            Map.of(),
-            List.of(new Metadata.Owner(kind.apiVersion, kind.owner, true))),
-        new Pod.Spec(
-            List.of(
-                new Pod.Volume(Map.of("name", "data", kind.volume, Map.of("claimName", "data")))),
-            List.of(new Pod.Container(List.of(new Pod.Mount("data", false)))),
-            List.of(),
-            DEFAULTS,
-            Map.of(),
-            List.of()));
+    return GoJson.read(
+        POD.formatted(kind, node, kind.apiVersion, kind.owner, kind.volume), Pod.class);
   }
 }

@@ -2,11 +2,13 @@ package dev.mainstay.features.servers.removal;
 
 import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
-import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.nodes.data.ClaimName;
-import dev.mainstay.cluster.nodes.data.Pods;
 import dev.mainstay.cluster.nodes.drain.DrainNode;
 import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.controller.api.AnyObject;
+import dev.mainstay.controller.api.Metadata;
+import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.controller.volumes.ClaimOptions;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Wait;
@@ -22,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Backs up volumes before their servers are deleted, so that no write follows the backup.
@@ -40,10 +41,8 @@ public record LastBackup(VolumeContext context) {
 
   /** A claim that was deleted, or that belongs to a pod, ends when that pod is stopped. */
   public static boolean canSave(Volume volume) {
-    JsonNode claim = volume.options().claim();
-    return volume.options().hasBackups()
-        && !Pods.isTerminating(claim)
-        && !claim.at("/metadata/ownerReferences").findValuesAsString("kind").contains("Pod");
+    Metadata claim = AnyObject.metadata(volume.options().claim());
+    return volume.options().hasBackups() && !claim.isTerminating() && !claim.isOwnedBy("Pod");
   }
 
   /** Whether the pods of {@code volume} still write after its last backup. */
@@ -70,19 +69,20 @@ public record LastBackup(VolumeContext context) {
       }
       stopPods(files, progress);
       backUp(files, progress);
-      List<JsonNode> started = pods(files);
+      List<Pod> started = pods(files);
       if (!started.isEmpty()) {
         throw failure(
-            "the pod "
-                + Fields.qualifiedName(started.getFirst())
-                + " has started during the backup");
+            "the pod " + started.getFirst().qualifiedName() + " has started during the backup");
       }
       lastCheck.run();
     } catch (Failure failed) {
       try {
         context.change(
-            context.lists().items(ApiRequest.listMetadata(ApiKind.NODE.path(""))).stream()
-                .filter(node -> nodes.contains(Fields.text(node, "/metadata/name")))
+            context
+                .lists()
+                .items(ApiRequest.listMetadata(ApiKind.NODE.path("")), Node.class)
+                .stream()
+                .filter(node -> nodes.contains(node.name()))
                 .map(DrainNode::undrain)
                 .toList());
       } catch (Failure alsoFailed) {
@@ -99,25 +99,24 @@ public record LastBackup(VolumeContext context) {
         .waitUpTo(STOP_TIMEOUT)
         .reporting(progress::at)
         .<Boolean>until(() -> {
-          List<JsonNode> pods = pods(volumes);
+          List<Pod> pods = pods(volumes);
           if (pods.isEmpty()) {
             return Wait.done();
           }
           context.change(
               pods.stream()
-                  .filter(pod -> !Pods.isTerminating(pod))
-                  .map(pod -> ApiRequest.delete(Pods.path(pod)))
+                  .filter(pod -> !pod.isTerminating())
+                  .map(pod -> ApiRequest.delete(pod.path()))
                   .toList(),
               404);
-          return Wait.pending(
-              "the pod " + Fields.qualifiedName(pods.getFirst()) + " has not stopped");
+          return Wait.pending("the pod " + pods.getFirst().qualifiedName() + " has not stopped");
         })
         .orThrow(LastBackup::failure);
   }
 
-  private List<JsonNode> pods(List<Volume> volumes) {
+  private List<Pod> pods(List<Volume> volumes) {
     return context.podsUsing(claims(volumes)).stream()
-        .filter(pod -> !Pods.node(pod).isEmpty())
+        .filter(pod -> !pod.node().isEmpty())
         .toList();
   }
 

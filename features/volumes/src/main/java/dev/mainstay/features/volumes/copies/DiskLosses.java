@@ -4,7 +4,7 @@ import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.gate.Loss;
-import dev.mainstay.cluster.nodes.data.Pods;
+import dev.mainstay.controller.api.Node;
 import dev.mainstay.features.volumes.ClusterVolumes;
 import dev.mainstay.features.volumes.Transfer;
 import dev.mainstay.features.volumes.Volume;
@@ -67,14 +67,13 @@ public final class DiskLosses {
    * Only its SSH server is unavailable. A Node stays Ready for a while after its machine has died.
    */
   private boolean isRunning(String node) throws InterruptedException {
-    String path = ApiKind.NODE.path("", node);
-    if (context.find(path).filter(Pods::isReady).isEmpty()) {
+    if (context.findNode(node).filter(Node::isInService).isEmpty()) {
       return false;
     }
     try {
       return KubeClient.checking("the kubelet", context.remote(), context.masters())
           .within(Duration.ofSeconds(3))
-          .read(ApiRequest.get(path + "/proxy/healthz"))
+          .read(ApiRequest.get(ApiKind.NODE.path("", node) + "/proxy/healthz"))
           .isSuccess();
     } catch (Failure.Failed timedOut) {
       // The API server has just responded, so it is the kubelet that does not.

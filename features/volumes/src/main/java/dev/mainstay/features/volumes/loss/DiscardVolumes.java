@@ -7,6 +7,7 @@ import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.nodes.data.Pods;
 import dev.mainstay.cluster.steps.StepContext;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.features.volumes.Transfer;
@@ -21,7 +22,6 @@ import dev.mainstay.model.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -73,7 +73,7 @@ public record DiscardVolumes(Transfer transfer) implements TransferAction, Volum
     for (Transfer.Item item : transfer.items()) {
       if (new Rebind(context)
           .claim(item.old())
-          .filter(claim -> !Pods.isTerminating(claim))
+          .filter(claim -> !Fields.isTerminating(claim))
           .isEmpty()) {
         return false;
       }
@@ -90,9 +90,9 @@ public record DiscardVolumes(Transfer transfer) implements TransferAction, Volum
   /** The pods are listed first, because a controller creates the claims before their pod. */
   private Wait.Result<Boolean> deleteOldPods(VolumeContext context) throws InterruptedException {
     ClaimPods pods = new ClaimPods(context, transfer);
-    List<JsonNode> waiting =
+    List<Pod> waiting =
         pods.list().stream()
-            .filter(pod -> List.of("", transfer.source()).contains(Pods.node(pod)))
+            .filter(pod -> List.of("", transfer.source()).contains(pod.node()))
             .toList();
     List<ClaimName> terminating = new ArrayList<>();
     List<ClaimName> unusable = new ArrayList<>();
@@ -109,7 +109,7 @@ public record DiscardVolumes(Transfer transfer) implements TransferAction, Volum
         unusable.add(item.claim());
       }
     }
-    List<JsonNode> old = Pods.using(unusable, waiting);
+    List<Pod> old = Pods.using(unusable, waiting);
     pods.deleteNow(old);
     return terminating.isEmpty() && old.isEmpty()
         ? Wait.done()

@@ -1,12 +1,13 @@
 package dev.mainstay.features.volumes.loss;
 
-import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.nodes.data.Pods;
+import dev.mainstay.controller.api.AnyObject;
 import dev.mainstay.controller.api.Condition;
-import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Metadata;
 import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.features.volumes.ClusterVolumes;
 import dev.mainstay.features.volumes.LossPolicy;
 import dev.mainstay.features.volumes.Volume;
@@ -84,10 +85,10 @@ public record LostVolumes(VolumeContext context, String node) {
   }
 
   /** Nothing was written after it, so the age of a backup at that time is what a restore loses. */
-  private Instant failureTime(Optional<JsonNode> object) {
+  private Instant failureTime(Optional<Node> object) {
     return object
-        .filter(found -> !Pods.isReady(found))
-        .flatMap(found -> GoJson.read(found, Node.class).ready())
+        .filter(found -> !found.isInService())
+        .flatMap(Node::ready)
         .map(Condition::lastTransitionTime)
         .filter(time -> !time.isEmpty())
         .map(Instant::parse)
@@ -97,19 +98,22 @@ public record LostVolumes(VolumeContext context, String node) {
   /** Why an interrupted discard must not continue. The cluster may have changed since it began. */
   Optional<String> whyNotResume(List<ClaimName> claims) throws InterruptedException {
     Scheduling cluster = Scheduling.query(context.lists(), context.volumes());
-    return cluster.node(node).filter(Pods::isReady).isPresent()
+    return cluster.node(node).filter(Node::isInService).isPresent()
         ? Optional.of("the node is running again")
         : whyNotDiscard(claims, cluster);
   }
 
   private Optional<String> whyNotDiscard(List<ClaimName> claims, Scheduling cluster)
       throws InterruptedException {
-    List<JsonNode> own = Pods.using(claims, cluster.pods());
-    Optional<JsonNode> reference =
+    List<Pod> own = Pods.using(claims, cluster.pods());
+    Optional<Metadata.Owner> reference =
         Stream.concat(
-                own.stream(),
-                claims.stream().map(cluster.volumes().claims()::get).filter(Objects::nonNull))
-            .flatMap(object -> Pods.controller(object).stream())
+                own.stream().map(Pod::metadata),
+                claims.stream()
+                    .map(cluster.volumes().claims()::get)
+                    .filter(Objects::nonNull)
+                    .map(AnyObject::metadata))
+            .flatMap(object -> object.controller().stream())
             .findFirst();
     Optional<JsonNode> controller =
         reference.isEmpty()
@@ -130,21 +134,23 @@ public record LostVolumes(VolumeContext context, String node) {
                 .anyMatch(claim -> claim.name().equals(Fields.text(controller, field))))) {
       return Optional.of("its instance is still the primary");
     }
-    List<JsonNode> own = Pods.using(claims, cluster.pods());
-    List<JsonNode> others =
+    List<Pod> own = Pods.using(claims, cluster.pods());
+    List<Pod> others =
         cluster.pods().stream()
             .filter(pod ->
                 !own.contains(pod)
-                    && Pods.controller(pod)
-                        .filter(owner -> owner.path("uid").equals(controller.at("/metadata/uid")))
+                    && pod.metadata()
+                        .controller()
+                        .filter(
+                            owner -> owner.uid().equals(Fields.text(controller, "/metadata/uid")))
                         .isPresent())
             .toList();
     long ready =
         others.stream()
             .filter(pod ->
-                Pods.isReady(pod)
-                    && !Pods.node(pod).equals(node)
-                    && cluster.node(Pods.node(pod)).filter(Pods::isReady).isPresent())
+                pod.isInService()
+                    && !pod.node().equals(node)
+                    && cluster.node(pod.node()).filter(Node::isInService).isPresent())
             .count();
     int needed =
         Math.max(
@@ -169,6 +175,6 @@ public record LostVolumes(VolumeContext context, String node) {
 
   /** Whether the Node has the taint that confirms a power-off. */
   public boolean isFenced() throws InterruptedException {
-    return context.find(ApiKind.NODE.path("", node)).filter(Pods::isFenced).isPresent();
+    return context.findNode(node).filter(Node::isFenced).isPresent();
   }
 }

@@ -1,9 +1,9 @@
 package dev.mainstay.features.volumes.move;
 
 import dev.mainstay.bundle.addons.AddonSupply;
-import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.nodes.data.Pods;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.features.volumes.ClusterVolumes;
 import dev.mainstay.features.volumes.Disk;
@@ -190,7 +190,7 @@ public final class PlanMoves {
     String claims = ClaimName.join(transfer.claims());
     List<String> pods =
         Pods.using(transfer.claims(), targets.scheduling().pods()).stream()
-            .map(Fields::qualifiedName)
+            .map(Pod::qualifiedName)
             .toList();
     return new VolumePlan.Part(
         context.shortName(transfer.source()),

@@ -1,5 +1,7 @@
 package dev.mainstay.features.volumes.placement;
 
+import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.model.Quantity;
 import java.math.BigDecimal;
 import java.util.HashMap;
@@ -8,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
-import tools.jackson.databind.JsonNode;
 
 /** Computes the resources that pods request. */
 final class Requests {
@@ -17,7 +18,7 @@ final class Requests {
   /**
    * The first resource of which {@code node} has too little for {@code pod}, beside {@code others}.
    */
-  static Optional<String> missing(JsonNode pod, JsonNode node, List<JsonNode> others) {
+  static Optional<String> missing(Pod pod, Node node, List<Pod> others) {
     Map<String, BigDecimal> used = new HashMap<>();
     others.forEach(
         other -> of(other).forEach((name, amount) -> used.merge(name, amount, BigDecimal::add)));
@@ -27,38 +28,38 @@ final class Requests {
             request
                     .getValue()
                     .add(used.getOrDefault(request.getKey(), BigDecimal.ZERO))
-                    .compareTo(amount(node.at("/status/allocatable").path(request.getKey())))
+                    .compareTo(
+                        amount(node.status().allocatable().getOrDefault(request.getKey(), "")))
                 > 0)
         .map(Map.Entry::getKey)
         .findFirst();
   }
 
-  private static Map<String, BigDecimal> of(JsonNode pod) {
+  private static Map<String, BigDecimal> of(Pod pod) {
     Map<String, BigDecimal> sum = new TreeMap<>(Map.of("pods", BigDecimal.ONE));
-    JsonNode spec = pod.path("spec");
-    spec.path("containers")
-        .forEach(container -> merge(sum, container.at("/resources/requests"), BigDecimal::add));
-    for (JsonNode container : spec.path("initContainers")) {
+    Pod.Spec spec = pod.spec();
+    spec.containers()
+        .forEach(container -> merge(sum, container.resources().requests(), BigDecimal::add));
+    for (Pod.Container container : spec.initContainers()) {
       // A sidecar keeps running.
       merge(
           sum,
-          container.at("/resources/requests"),
-          container.has("restartPolicy") ? BigDecimal::add : BigDecimal::max);
+          container.resources().requests(),
+          container.restartPolicy().isEmpty() ? BigDecimal::max : BigDecimal::add);
     }
-    merge(sum, spec.at("/resources/requests"), (_, ofPod) -> ofPod);
-    merge(sum, spec.path("overhead"), BigDecimal::add);
+    merge(sum, spec.resources().requests(), (_, ofPod) -> ofPod);
+    merge(sum, spec.overhead(), BigDecimal::add);
     return sum;
   }
 
   private static void merge(
       Map<String, BigDecimal> sum,
-      JsonNode requests,
+      Map<String, String> requests,
       BiFunction<BigDecimal, BigDecimal, BigDecimal> how) {
-    requests.forEachEntry((name, quantity) -> sum.merge(name, amount(quantity), how));
+    requests.forEach((name, quantity) -> sum.merge(name, amount(quantity), how));
   }
 
-  private static BigDecimal amount(JsonNode quantity) {
-    String text = quantity.asString("");
+  private static BigDecimal amount(String text) {
     return Quantity.parse(text)
         .map(Quantity::amount)
         .orElseGet(

@@ -2,7 +2,6 @@ package dev.mainstay.features.volumes.repair;
 
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.nodes.data.ClaimName;
-import dev.mainstay.cluster.nodes.data.Pods;
 import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.features.volumes.ClusterVolumes;
 import dev.mainstay.features.volumes.PersistentVolumes;
@@ -62,7 +61,7 @@ public record FindData(Inventory inventory, boolean isAfterRestore) {
   private Optional<Finding> of(ClaimName claim) {
     ClusterVolumes volumes = inventory.volumes();
     Optional<Transfer> open = volumes.unfinished(claim);
-    if (Pods.isTerminating(volumes.claim(claim))
+    if (Fields.isTerminating(volumes.claim(claim))
         || (!isAfterRestore
             && open.filter(transfer -> transfer.kind().isAutomatic()).isPresent())) {
       return Optional.empty();

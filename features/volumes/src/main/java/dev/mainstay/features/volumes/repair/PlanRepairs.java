@@ -4,7 +4,6 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.nodes.data.ClaimName;
-import dev.mainstay.cluster.nodes.data.Pods;
 import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.features.volumes.ClusterVolumes;
@@ -163,7 +162,7 @@ public record PlanRepairs(VolumeContext context, Inventory inventory, Duration t
       if (PersistentVolumes.startsEmpty(volume.local())
           && !handled.contains(volume.claim())
           && all.unfinished(volume.claim()).isEmpty()
-          && !Pods.isTerminating(all.claim(volume.claim()))) {
+          && !Fields.isTerminating(all.claim(volume.claim()))) {
         byNode.computeIfAbsent(volume.node(), _ -> new ArrayList<>()).add(volume.local());
       }
     }

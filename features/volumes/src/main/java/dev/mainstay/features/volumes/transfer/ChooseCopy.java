@@ -6,6 +6,7 @@ import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.nodes.data.Pods;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.features.volumes.ClusterVolumes;
 import dev.mainstay.features.volumes.Sizes;
@@ -115,7 +116,8 @@ public record ChooseCopy(VolumeContext context, Duration timeout) {
   /** Those of {@code claims} that pods connect with {@code claim}. */
   private List<ClaimName> withSamePods(ClaimName claim, List<ClaimName> claims) {
     return Pods.groups(
-            claims, context.lists().items(ApiRequest.get(ApiKind.POD.path(claim.namespace()))))
+            claims,
+            context.lists().items(ApiRequest.get(ApiKind.POD.path(claim.namespace())), Pod.class))
         .stream()
         .filter(group -> group.contains(claim))
         .findFirst()

@@ -2,13 +2,14 @@ package dev.mainstay.features.volumes.transfer;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
-import dev.mainstay.cluster.api.Fields;
-import dev.mainstay.cluster.api.Selectors;
 import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.nodes.data.Pods;
+import dev.mainstay.controller.api.DisruptionBudget;
+import dev.mainstay.controller.api.Metadata;
+import dev.mainstay.controller.api.Node;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.features.volumes.Transfer;
@@ -20,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -29,16 +29,16 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
   private static final Duration PAUSE = Duration.ofMillis(150);
 
   /** All of them, including those that are not scheduled. */
-  public List<JsonNode> list() {
+  public List<Pod> list() {
     return context.podsUsing(transfer.claims());
   }
 
-  private List<JsonNode> onSource() {
+  private List<Pod> onSource() {
     return list().stream()
         .filter(pod ->
             isForced()
-                ? !Pods.node(pod).isEmpty()
-                : !transfer.source().isEmpty() && Pods.node(pod).equals(transfer.source()))
+                ? !pod.node().isEmpty()
+                : !transfer.source().isEmpty() && pod.node().equals(transfer.source()))
         .toList();
   }
 
@@ -49,17 +49,17 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
 
   /** Throws {@link Failure.Refused} if stopping a pod would fail, or lose more than a pause. */
   public void requireRestartable() throws InterruptedException {
-    for (JsonNode pod : onSource()) {
+    for (Pod pod : onSource()) {
       Optional<String> why = whyNotRestartable(pod);
       if (why.isPresent()) {
-        throw refusal("the pod " + Fields.qualifiedName(pod) + " " + why.get());
+        throw refusal("the pod " + pod.qualifiedName() + " " + why.get());
       }
     }
   }
 
-  private Optional<String> whyNotRestartable(JsonNode pod) throws InterruptedException {
-    Optional<JsonNode> node = node();
-    if (node.filter(found -> !Pods.isReady(found) && !Pods.isFenced(found)).isPresent()) {
+  private Optional<String> whyNotRestartable(Pod pod) throws InterruptedException {
+    Optional<Node> node = node();
+    if (node.filter(found -> !found.isInService() && !found.isFenced()).isPresent()) {
       return Optional.of(
           Message.of(
                   "may still be running on %s, which is not Ready; bring the node back, or confirm"
@@ -67,14 +67,14 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
                   context.shortName(transfer.source()), mainstay("fence NODE"))
               .toString());
     }
-    Optional<JsonNode> controller = Pods.controller(pod);
+    Optional<Metadata.Owner> controller = pod.metadata().controller();
     if (controller.isEmpty()) {
       return Optional.of("has no controller to recreate it, so you must delete it first");
     }
     boolean deletesClaims =
-        Fields.text(controller.get(), "/apiVersion").startsWith("postgresql.cnpg.io/")
+        controller.get().apiVersion().startsWith("postgresql.cnpg.io/")
             && context
-                .find(Pods.controllerPath(controller.get(), Fields.namespace(pod)))
+                .find(Pods.controllerPath(controller.get(), pod.metadata().namespace()))
                 .map(cluster -> cluster.at("/spec/nodeMaintenanceWindow"))
                 .filter(window ->
                     window.path("inProgress").asBoolean(false)
@@ -94,35 +94,32 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
         .waitUpTo(timeout)
         .reporting(progress::at)
         .<Boolean>until(() -> {
-          List<JsonNode> pods = onSource();
+          List<Pod> pods = onSource();
           return (isDead
                   ? Optional.<String>empty()
                   : evict(pods, true).or(() -> exceededBudget(pods)))
               .map(Wait::<Boolean>pending)
-              .orElseGet(() -> Wait.done(pods.stream().anyMatch(Pods::isReady)));
+              .orElseGet(() -> Wait.done(pods.stream().anyMatch(Pod::isInService)));
         })
         .orThrow(this::refusal);
   }
 
   /** Each eviction may be allowed alone, but no evicted pod returns before all have stopped. */
-  private Optional<String> exceededBudget(List<JsonNode> pods) {
+  private Optional<String> exceededBudget(List<Pod> pods) {
     if (pods.size() < 2) {
       return Optional.empty();
     }
-    return context.lists().items(ApiRequest.get("/apis/policy/v1/poddisruptionbudgets")).stream()
+    return context
+        .lists()
+        .items(ApiRequest.get(DisruptionBudget.PATH), DisruptionBudget.class)
+        .stream()
         .filter(budget ->
-            budget.at("/status/disruptionsAllowed").asInt(0)
-                < pods.stream()
-                    .filter(pod ->
-                        Pods.isReady(pod)
-                            && pod.at("/metadata/namespace")
-                                .equals(budget.at("/metadata/namespace"))
-                            && Selectors.selects(budget.at("/spec/selector"), pod))
-                    .count())
+            budget.status().disruptionsAllowed()
+                < pods.stream().filter(pod -> pod.isInService() && budget.covers(pod)).count())
         .findFirst()
         .map(budget ->
             "the PodDisruptionBudget "
-                + Fields.qualifiedName(budget)
+                + budget.metadata().qualifiedName()
                 + " does not let all these pods stop together");
   }
 
@@ -146,14 +143,14 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
         .waitUpTo(timeout)
         .every(PAUSE)
         .<Boolean>until(() -> {
-          List<JsonNode> pods = onSource();
+          List<Pod> pods = onSource();
           if (isDead) {
             deleteNow(pods);
           } else if (isForced()) {
             context.change(
                 pods.stream()
-                    .filter(pod -> !Pods.isTerminating(pod))
-                    .map(pod -> ApiRequest.send("DELETE", Pods.path(pod), sameUid(pod)))
+                    .filter(pod -> !pod.isTerminating())
+                    .map(pod -> ApiRequest.send("DELETE", pod.path(), sameUid(pod)))
                     .toList(),
                 404,
                 409);
@@ -166,7 +163,7 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
                   rejection.orElse(
                       pods.isEmpty()
                           ? "a container still mounts the volume"
-                          : "the pod " + Fields.qualifiedName(pods.getFirst()) + " does not stop"));
+                          : "the pod " + pods.getFirst().qualifiedName() + " does not stop"));
         })
         .orThrow(why ->
             new Failure.Failed(
@@ -177,21 +174,19 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
   }
 
   /** Deletes pods that are not running, without waiting for their kubelet. */
-  public void deleteNow(List<JsonNode> pods) throws InterruptedException {
+  public void deleteNow(List<Pod> pods) throws InterruptedException {
     context.change(
         pods.stream()
             .map(pod ->
-                ApiRequest.send(
-                    "DELETE", Pods.path(pod), sameUid(pod).put("gracePeriodSeconds", 0)))
+                ApiRequest.send("DELETE", pod.path(), sameUid(pod).put("gracePeriodSeconds", 0)))
             .toList(),
         404,
         409);
   }
 
   /** Returns the first rejection. */
-  private Optional<String> evict(List<JsonNode> pods, boolean isDryRun)
-      throws InterruptedException {
-    List<JsonNode> running = pods.stream().filter(pod -> !Pods.isTerminating(pod)).toList();
+  private Optional<String> evict(List<Pod> pods, boolean isDryRun) throws InterruptedException {
+    List<Pod> running = pods.stream().filter(pod -> !pod.isTerminating()).toList();
     List<ApiResponse> responses =
         context.write(running.stream().map(pod -> eviction(pod, isDryRun)).toList());
     return IntStream.range(0, running.size())
@@ -201,40 +196,38 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
                 && !responses.get(i).isConflict())
         .mapToObj(i ->
             "the pod "
-                + Fields.qualifiedName(running.get(i))
+                + running.get(i).qualifiedName()
                 + " cannot be evicted: "
                 + responses.get(i).message())
         .findFirst();
   }
 
-  private static ApiRequest eviction(JsonNode pod, boolean isDryRun) {
+  private static ApiRequest eviction(Pod pod, boolean isDryRun) {
     ObjectNode eviction =
         JsonMapper.shared()
             .createObjectNode()
             .put("apiVersion", "policy/v1")
             .put("kind", "Eviction");
-    eviction.putObject("metadata").set("name", pod.at("/metadata/name"));
+    eviction.putObject("metadata").put("name", pod.metadata().name());
     eviction.set("deleteOptions", sameUid(pod));
-    ApiRequest request = ApiRequest.send("POST", Pods.path(pod) + "/eviction", eviction);
+    ApiRequest request = ApiRequest.send("POST", pod.path() + "/eviction", eviction);
     return isDryRun ? request.with("dryRun", "All") : request;
   }
 
-  private static ObjectNode sameUid(JsonNode pod) {
+  private static ObjectNode sameUid(Pod pod) {
     ObjectNode options = JsonMapper.shared().createObjectNode();
-    options.putObject("preconditions").set("uid", pod.at("/metadata/uid"));
+    options.putObject("preconditions").put("uid", pod.metadata().uid());
     return options;
   }
 
   private boolean isDead() throws InterruptedException {
     return transfer.kind().followsLoss()
         || (isForced() && context.node(transfer.source()).isEmpty())
-        || node().map(Pods::isFenced).orElse(true);
+        || node().map(Node::isFenced).orElse(true);
   }
 
-  private Optional<JsonNode> node() throws InterruptedException {
-    return transfer.source().isEmpty()
-        ? Optional.empty()
-        : context.find(ApiKind.NODE.path("", transfer.source()));
+  private Optional<Node> node() throws InterruptedException {
+    return transfer.source().isEmpty() ? Optional.empty() : context.findNode(transfer.source());
   }
 
   /** Whether a pod has become ready on the target in time. */
@@ -245,7 +238,7 @@ public record ClaimPods(VolumeContext context, Transfer transfer) {
         .every(Duration.ofMillis(300))
         .untilTrue(() ->
             list().stream()
-                .anyMatch(pod -> Pods.node(pod).equals(transfer.target()) && Pods.isReady(pod)))
+                .anyMatch(pod -> pod.node().equals(transfer.target()) && pod.isInService()))
         .unlessStopped()
         .isDone();
   }

@@ -7,7 +7,6 @@ import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.nodes.data.ClaimName;
-import dev.mainstay.cluster.nodes.data.Pods;
 import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.features.volumes.PersistentVolumes;
@@ -170,7 +169,7 @@ public record Rebind(VolumeContext context) {
     }
     Optional<LocalVolume> existing = live(volume);
     existing.ifPresent(found -> requireSamePlace(volume, found));
-    if (existing.filter(found -> !Pods.isTerminating(found.object())).isEmpty()) {
+    if (existing.filter(found -> !Fields.isTerminating(found.object())).isEmpty()) {
       delete(volume);
       context.change(List.of(create));
     }

@@ -2,10 +2,10 @@ package dev.mainstay.features.volumes.transfer;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.api.ApiKind;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.nodes.drain.DrainNode;
+import dev.mainstay.controller.api.Node;
 import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.engine.Apply.Progress;
 import dev.mainstay.features.volumes.Transfer;
@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Runs a transfer, or resumes it after a crash at any point.
@@ -227,7 +226,7 @@ public record RunTransfer(VolumeContext context, Duration timeout) {
 
   /** An apply cordons the source before it stops the pods. */
   private void uncordon(String name) throws InterruptedException {
-    Optional<JsonNode> node = context.find(ApiKind.NODE.path("", name));
+    Optional<Node> node = context.findNode(name);
     if (node.filter(DrainNode::isMarked).isPresent()) {
       context.change(List.of(DrainNode.undrain(node.get())));
     }

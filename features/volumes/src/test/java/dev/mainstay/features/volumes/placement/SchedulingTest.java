@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.nodes.data.Pods;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.features.volumes.ClusterVolumes;
 import dev.mainstay.features.volumes.VolumeObjects;
 import java.util.List;
@@ -84,7 +86,10 @@ final class SchedulingTest {
     assertThat(
             Pods.groups(
                     claims,
-                    List.of(VolumeObjects.yaml(two, "a", "d"), VolumeObjects.yaml(two, "d", "c")))
+                    GoJson.each(
+                        List.of(
+                            VolumeObjects.yaml(two, "a", "d"), VolumeObjects.yaml(two, "d", "c")),
+                        Pod.class))
                 .stream()
                 .map(ClaimName::join))
         .containsExactly("shop/a, shop/c, shop/d", "shop/b");

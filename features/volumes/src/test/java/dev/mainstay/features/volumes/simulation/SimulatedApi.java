@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.fixture.FakeApi;
-import dev.mainstay.cluster.nodes.data.Pods;
 import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.features.volumes.PersistentVolumes;
 import dev.mainstay.features.volumes.Transfer;
@@ -138,7 +137,7 @@ public final class SimulatedApi {
     }
     if (request.header().contains("merge-patch")) {
       merge(object, body);
-      if (Pods.isTerminating(object) && body.path("metadata").has("finalizers")) {
+      if (Fields.isTerminating(object) && body.path("metadata").has("finalizers")) {
         all.remove(path[1]);
       }
     } else if (request.method().equals("DELETE") && path[0].equals("persistentvolumes")) {

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.fixture.FakeError;
 import dev.mainstay.cluster.fixture.FakeHosts;
-import dev.mainstay.cluster.nodes.data.Pods;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.controller.volumes.LocalVolume;
 import dev.mainstay.features.volumes.PersistentVolumes;
@@ -440,15 +439,15 @@ public final class World {
     Optional<LocalVolume> volume =
         volume(name)
             .filter(one ->
-                !Pods.isTerminating(one.object())
+                !Fields.isTerminating(one.object())
                     && one.claimUid().equals(uid)
                     && !down.contains(shortName(one.node())));
-    if (Pods.node(pod).isEmpty()) {
+    if (Fields.text(pod, "/spec/nodeName").isEmpty()) {
       volume.ifPresent(one -> pod.withObject("/spec").put("nodeName", one.node()));
     }
     if (!containers.containsKey(name)) {
       volume
-          .filter(one -> one.node().equals(Pods.node(pod)))
+          .filter(one -> one.node().equals(Fields.text(pod, "/spec/nodeName")))
           .ifPresent(one -> {
             SimulatedDisk disk = disk(one.node());
             if (PersistentVolumes.startsEmpty(one) && !disk.placeholders.contains(one.path())) {

@@ -1,9 +1,8 @@
-package dev.mainstay.controller.http;
+package dev.mainstay.controller.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.controller.api.Json;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,14 +19,15 @@ final class PersistentVolumeTest {
         """
         {"spec":{"nodeAffinity":{"required":{"nodeSelectorTerms":[{"matchExpressions":[{"key":"%s","operator":"In","values":["a"]}]}]}}}}
         """;
-    assertThat(Json.read(json.replace("%s", key).getBytes(UTF_8), PersistentVolume.class).isLocal())
+    assertThat(
+            GoJson.read(json.replace("%s", key).getBytes(UTF_8), PersistentVolume.class).isLocal())
         .isEqualTo(isLocal);
   }
 
   @Test
   void aDirectoryIsLocalWithoutAnAffinity() {
     assertThat(
-            Json.read("{\"spec\":{\"hostPath\":{}}}".getBytes(UTF_8), PersistentVolume.class)
+            GoJson.read("{\"spec\":{\"hostPath\":{}}}".getBytes(UTF_8), PersistentVolume.class)
                 .isLocal())
         .isTrue();
   }
