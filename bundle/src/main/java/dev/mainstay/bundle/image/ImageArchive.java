@@ -127,7 +127,7 @@ public record ImageArchive(Path archive, Path work, ArchiveFiles files) {
       for (JsonNode child : manifest.path("manifests")) {
         images.addAll(inLayout(name, child));
       }
-      return images;
+      return List.copyOf(images);
     }
     List<OciArchive.Blob> content = new ArrayList<>();
     for (JsonNode part :
