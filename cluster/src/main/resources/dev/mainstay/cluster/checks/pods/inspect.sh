@@ -1,7 +1,7 @@
 # Reports what pods need from this node, as NodeInspection reads it. Changes nothing.
 # $1: how many pods with a plain network are wanted. $2: flannel's backend, or "-" for another pod network. The other arguments are the
 # cluster's pod ranges.
-# Needs: checks/pods/leases processes report
+# Needs: checks/pods/leases processes report time-limit
 set +e
 shopt -s nullglob
 
@@ -80,18 +80,22 @@ report_flannel() {
   ownerless_leases | while read -r address _; do echo "leaked $address"; done
 }
 
-report_kube_proxy() {
+# A time limit on "read" would cost a system call for each of the 100,000 bytes.
+print_last_sync() {
   local text='' lines line
-  exec 7<> /dev/tcp/127.0.0.1/10249 || exec 7<> /dev/tcp/::1/10249 || {
-    echo "proxy-without-metrics 0"
-    print_ages proxy-without-metrics kube-proxy
-    return
-  }
   printf %s $'GET /metrics HTTP/1.0\r\n\r\n' >&7
-  read -r -t 3 -N 10000000 -u 7 text
-  [ $? -le 128 ] || echo "proxy-frozen yes"
+  read -r -N 10000000 -u 7 text
   split_lines "$text"
   for line in "${lines[@]}"; do [[ $line != kubeproxy_sync_proxy_rules_last_* ]] || echo "proxy ${line#*_last_}"; done
+}
+
+report_kube_proxy() {
+  if exec 7<> /dev/tcp/127.0.0.1/10249 || exec 7<> /dev/tcp/::1/10249; then
+    with_time_limit 3 print_last_sync || echo "proxy-frozen yes"
+  else
+    echo "proxy-without-metrics 0"
+    print_ages proxy-without-metrics kube-proxy
+  fi
 }
 
 {
