@@ -5,23 +5,37 @@ import dev.mainstay.model.DnsSpec;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The strategic merge patch that gives the CoreDNS Deployment the resources in {@code dns}. */
+/** The strategic merge patch for the CoreDNS Deployment: its resources and its readiness probe. */
 public final class CoreDnsPatch {
   private static final String PATH = KubeadmConfig.PATCHES + "/corednsdeployment0+strategic.yaml";
 
+  /**
+   * A new pod misses its first probe. With the default period, each drain would wait 10 s for the
+   * second one. A pod still becomes unready only after 30 s.
+   */
+  private static final String PROBE =
+      "\"readinessProbe\": {\"periodSeconds\": 2, \"failureThreshold\": 15}";
+
   private CoreDnsPatch() {}
 
-  /** The file on masters with which kubeadm keeps the resources when it regenerates CoreDNS. */
+  /** The file on masters that kubeadm applies whenever it generates CoreDNS. */
   public static HostFile file(DnsSpec dns) {
-    return dns.resources().isEmpty()
-        ? HostFile.absent(PATH)
-        : new HostFile(PATH, "644", "{\"spec\": {\"template\": {%s}}}\n".formatted(podSpec(dns)));
+    String fields = dns.resources().isEmpty() ? PROBE : PROBE + ", " + resources(dns);
+    return new HostFile(
+        PATH, "644", "{\"spec\": {\"template\": {%s}}}\n".formatted(container(fields)));
   }
 
-  /** The member {@code spec} of the pod template, as JSON. It sets or removes every value. */
+  /** The member {@code spec} of the pod template, as JSON. It sets or removes every resource. */
   public static String podSpec(DnsSpec dns) {
-    return "\"spec\": {\"containers\": [{\"name\": \"coredns\", \"resources\": {%s, %s}}]}"
-        .formatted(group(dns, "requests"), group(dns, "limits"));
+    return container(resources(dns));
+  }
+
+  private static String container(String fields) {
+    return "\"spec\": {\"containers\": [{\"name\": \"coredns\", %s}]}".formatted(fields);
+  }
+
+  private static String resources(DnsSpec dns) {
+    return "\"resources\": {%s, %s}".formatted(group(dns, "requests"), group(dns, "limits"));
   }
 
   private static String group(DnsSpec dns, String group) {
