@@ -42,6 +42,7 @@ final class AssembledScriptsTest {
   /** The preludes whose functions change nothing, except for their own temporary files. */
   private static final Set<String> READ_ONLY_PRELUDES =
       Set.of(
+          "addons",
           "addresses",
           "admission",
           "api",

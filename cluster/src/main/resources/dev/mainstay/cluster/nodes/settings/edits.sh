@@ -1,7 +1,7 @@
 # Prints the objects of the add-ons $3... (coredns, kube-proxy) as the cluster has them and as kubeadm generates them, "KEY BASE64" a line.
 # Changes nothing. Standard input: kubeadm's configuration with the settings that were applied last. $2: the version that the cluster runs.
 # Keys: "live" (JSON, with field managers), "generated" (YAML), and "same-kubeadm" if kubeadm has that version too.
-# Needs: clients input
+# Needs: clients input nodes/settings/addons
 take_input "$1"
 version=$2
 shift 2
@@ -13,7 +13,7 @@ for addon; do
   esac
 done
 for addon; do
-  { generated=$(kubeadm init phase addon "$addon" --config "$input" --print-manifest 2> /dev/null) || generated=; echo "generated $(base64 -w0 <<< "$generated")" > "$input.$addon"; } &
+  { generated=$(print_addon "$addon" "$input" 2> /dev/null) || generated=; echo "generated $(base64 -w0 <<< "$generated")" > "$input.$addon"; } &
 done
 live=$(set -o pipefail; kubectl_here --request-timeout 20s -n kube-system get "${objects[@]}" --ignore-not-found --show-managed-fields -o json | base64 -w0)
 echo "live $live"
