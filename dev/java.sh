@@ -10,7 +10,10 @@ jvm() {
   # Otherwise picocli searches all jars for Groovy.
   JVM+=(-Dpicocli.disable.closures=true)
   case ${1:-} in
-    --version | --help | -h | help | init | status | plan | check | certs | runs | kubeconfig | completion | schema) JVM+=(-XX:TieredStopAtLevel=1) ;;
+    --version | --help | -h | help | init | status | plan | check | certs | runs | kubeconfig | completion | schema)
+      # With many hosts, their threads would starve a single compiler thread.
+      JVM+=(-XX:TieredStopAtLevel=1 -XX:CICompilerCount=4)
+      ;;
     *)
       JVM+=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
         -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000

@@ -79,7 +79,7 @@ public record Address(String value) implements Comparable<Address> {
   }
 
   private static Optional<byte[]> bytes(String text) {
-    if (COLONS.matcher(text).matches()) {
+    if (text.contains(":") && COLONS.matcher(text).matches()) {
       try {
         // an IPv4 address in IPv6's clothes is none of both
         return Optional.of(Inet6Address.ofLiteral(text))
