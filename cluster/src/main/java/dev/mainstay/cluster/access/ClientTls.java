@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.access;
 
+import dev.mainstay.controller.http.Tls;
 import dev.mainstay.model.Failure;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.Base64;
 import java.util.Collection;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
@@ -29,11 +29,11 @@ public final class ClientTls {
   private static final char[] IN_MEMORY = {};
 
   private final KeyManagerFactory keys;
-  private final TrustManagerFactory trust;
+  private final Collection<? extends Certificate> cas;
 
-  private ClientTls(KeyManagerFactory keys, TrustManagerFactory trust) {
+  private ClientTls(KeyManagerFactory keys, Collection<? extends Certificate> cas) {
     this.keys = keys;
-    this.trust = trust;
+    this.cas = cas;
   }
 
   /**
@@ -43,15 +43,6 @@ public final class ClientTls {
    */
   public static ClientTls of(Credentials credentials) {
     try {
-      KeyStore trusted = KeyStore.getInstance("PKCS12");
-      trusted.load(null, null);
-      int number = 0;
-      for (Certificate authority : certificates(credentials.authority())) {
-        trusted.setCertificateEntry("authority-" + number++, authority);
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(trusted);
       KeyStore own = KeyStore.getInstance("PKCS12");
       own.load(null, null);
       own.setKeyEntry(
@@ -62,7 +53,7 @@ public final class ClientTls {
       KeyManagerFactory keys =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       keys.init(own, IN_MEMORY);
-      return new ClientTls(keys, trust);
+      return new ClientTls(keys, certificates(credentials.authority()));
     } catch (GeneralSecurityException | IOException | IllegalArgumentException torn) {
       throw new Failure.Failed(
           AccessError.CREDENTIALS_INVALID,
@@ -73,13 +64,7 @@ public final class ClientTls {
 
   /** A context with no sessions yet. */
   public SSLContext context() {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-      return context;
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return Tls.context(keys.getKeyManagers(), cas);
   }
 
   private static Collection<? extends Certificate> certificates(String base64)

@@ -2,8 +2,11 @@ package dev.mainstay.cluster.api;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -13,6 +16,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** Reads and writes YAML files of Kubernetes objects. */
 public final class Manifests {
@@ -25,6 +29,10 @@ public final class Manifests {
       Pattern.compile("[\\x7f-\\x9f\\u2028\\u2029\\ufeff\\ufffe\\uffff]|\\{(?=\\{)|<(?=no value>)");
 
   private static final Pattern JSON_START = Pattern.compile("(?:\\s|#[^\\n]*+)*+(?=\\{[\"\\n])");
+
+  /** A status reads each static pod several times, and parsing is slow in a new JVM. */
+  private static final Map<String, JsonNode> PARSED =
+      Collections.synchronizedMap(new WeakHashMap<>());
 
   /** A document is not a Kubernetes object. The message quotes nothing, as it may be a Secret. */
   public static final class Invalid extends RuntimeException {
@@ -76,6 +84,23 @@ public final class Manifests {
         .splitAsStream(text.replace("\r\n", "\n"))
         .map(document -> tree(document, 1))
         .toList();
+  }
+
+  /** The documents in {@code text} that are mappings; none if it is not valid YAML. */
+  public static List<JsonNode> mappings(String text) {
+    try {
+      return documents(text).stream().filter(JsonNode::isObject).toList();
+    } catch (Invalid malformed) {
+      return List.of();
+    }
+  }
+
+  /** The first of the {@link #mappings}, or a missing node. */
+  public static JsonNode first(String text) {
+    return PARSED
+        .computeIfAbsent(
+            text, _ -> mappings(text).stream().findFirst().orElse(MissingNode.getInstance()))
+        .deepCopy();
   }
 
   private static void collect(

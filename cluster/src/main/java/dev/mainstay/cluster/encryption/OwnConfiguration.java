@@ -1,15 +1,13 @@
 package dev.mainstay.cluster.encryption;
 
+import dev.mainstay.cluster.api.Manifests;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An EncryptionConfiguration that the user wrote. It contains keys, so it is never shown or stored.
@@ -25,12 +23,13 @@ final class OwnConfiguration {
 
   /** Reads {@code text}. A malformed file has no resources; the API server reports its errors. */
   OwnConfiguration(String text) {
-    for (Object entry : list(child(load(text), "resources"))) {
+    for (JsonNode entry : Manifests.first(text).path("resources")) {
       List<List<?>> its = new ArrayList<>();
-      list(child(entry, "providers")).forEach(provider -> its.addAll(keysOf(provider)));
+      entry.path("providers").forEach(provider -> its.addAll(keysOf(provider)));
       if (!its.isEmpty()) {
-        list(child(entry, "resources"))
-            .forEach(resource -> providers.putIfAbsent(String.valueOf(resource), its));
+        entry
+            .path("resources")
+            .forEach(resource -> providers.putIfAbsent(resource.asString(""), its));
       }
     }
   }
@@ -68,41 +67,23 @@ final class OwnConfiguration {
         .orElse(List.of(IDENTITY));
   }
 
-  private static List<List<?>> keysOf(Object provider) {
+  private static List<List<?>> keysOf(JsonNode provider) {
     List<List<?>> keys = new ArrayList<>();
-    if (provider instanceof Map<?, ?> types) {
-      types.forEach((type, settings) -> {
-        switch (String.valueOf(type)) {
-          case "identity" -> keys.add(IDENTITY);
-          case "kms" ->
-              keys.add(
-                  List.of(
-                      type, child(settings, "name"), child(settings, "apiVersion").equals("v2")));
-          default ->
-              list(child(settings, "keys"))
-                  .forEach(
-                      key -> keys.add(List.of(type, child(key, "name"), child(key, "secret"))));
-        }
-      });
-    }
+    provider.forEachEntry((type, settings) -> {
+      switch (type) {
+        case "identity" -> keys.add(IDENTITY);
+        case "kms" ->
+            keys.add(
+                List.of(
+                    type,
+                    settings.path("name"),
+                    settings.path("apiVersion").asString("").equals("v2")));
+        default ->
+            settings
+                .path("keys")
+                .forEach(key -> keys.add(List.of(type, key.path("name"), key.path("secret"))));
+      }
+    });
     return keys;
-  }
-
-  private static Object load(String text) {
-    try {
-      return Objects.requireNonNullElse(
-          new Load(LoadSettings.builder().build()).loadFromString(text), "");
-    } catch (YamlEngineException malformed) {
-      return "";
-    }
-  }
-
-  private static Object child(Object parent, String key) {
-    Object child = parent instanceof Map<?, ?> map ? map.get(key) : null;
-    return child == null ? "" : child;
-  }
-
-  private static List<?> list(Object value) {
-    return value instanceof List<?> items ? items : List.of();
   }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.cluster.facts;
 
+import dev.mainstay.cluster.api.Manifests;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
@@ -8,14 +9,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The differences between a node's static pods and their manifests. The kubelet reads every file in
@@ -93,7 +91,8 @@ public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale, List
           || duplicates.stream().anyMatch(duplicate -> duplicate.pod().equals(component))) {
         List<String> command =
             List.of(report.text("command " + component).orElse("").split("\0", -1));
-        difference(component, tree(files.getOrDefault(path(component), "")), image, command)
+        difference(
+                component, Manifests.first(files.getOrDefault(path(component), "")), image, command)
             .ifPresent(difference -> stale.add(new Stale(component, difference)));
       }
     }
@@ -104,9 +103,10 @@ public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale, List
     Map<String, String> originals = new HashMap<>();
     List<Duplicate> duplicates = new ArrayList<>();
     files.forEach((file, text) -> {
-      Map<?, ?> metadata = child(tree(text), "metadata");
-      if (metadata.get("name") instanceof String pod) {
-        String namespace = Objects.toString(metadata.get("namespace"), "default");
+      JsonNode metadata = Manifests.first(text).path("metadata");
+      String pod = metadata.path("name").asString("");
+      if (!pod.isEmpty()) {
+        String namespace = metadata.path("namespace").stringValueOpt().orElse("default");
         String original = originals.putIfAbsent(namespace + "/" + pod, file);
         if (original != null) {
           duplicates.add(new Duplicate(file, original, pod));
@@ -117,24 +117,18 @@ public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale, List
   }
 
   private static Optional<String> difference(
-      String component, Map<?, ?> pod, String image, List<String> command) {
-    if (!(child(pod, "spec").get("containers") instanceof List<?> containers)
-        || containers.isEmpty()
-        || !(containers.getFirst() instanceof Map<?, ?> container)) {
-      return Optional.empty();
-    }
-    if (!image.isEmpty()
-        && container.get("image") instanceof String wanted
-        && !wanted.equals(image)) {
+      String component, JsonNode pod, String image, List<String> command) {
+    JsonNode container = pod.at("/spec/containers/0");
+    String wantedImage = container.path("image").asString("");
+    if (!image.isEmpty() && !wantedImage.isEmpty() && !wantedImage.equals(image)) {
       return Optional.of(
           "%s runs the image %s, but %s specifies %s"
-              .formatted(component, image, path(component), wanted));
+              .formatted(component, image, path(component), wantedImage));
     }
     List<String> wanted =
         Stream.of("command", "args")
-            .flatMap(
-                key -> container.get(key) instanceof List<?> list ? list.stream() : Stream.of())
-            .map(String::valueOf)
+            .flatMap(key -> container.path(key).valueStream())
+            .map(word -> word.asString(""))
             .toList();
     // A wrapper script passes flags of its own, and a process that is exiting has none.
     if (wanted.isEmpty() || !wanted.getFirst().equals(command.getFirst())) {
@@ -161,26 +155,5 @@ public record StaticPodState(List<Duplicate> duplicates, List<Stale> stale, List
 
   static String path(String component) {
     return DIRECTORY + "/" + component + ".yaml";
-  }
-
-  /** The first document of a YAML or JSON text; empty if the kubelet could not read it either. */
-  private static Map<?, ?> tree(String text) {
-    try {
-      Load load = new Load(LoadSettings.builder().setAllowDuplicateKeys(true).build());
-      // JSON may be indented with tabs, which YAML forbids
-      String yaml = text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text;
-      for (Object document : load.loadAllFromString(yaml)) {
-        if (document instanceof Map<?, ?> map) {
-          return map;
-        }
-      }
-      return Map.of();
-    } catch (YamlEngineException malformed) {
-      return Map.of();
-    }
-  }
-
-  private static Map<?, ?> child(Map<?, ?> parent, String key) {
-    return parent.get(key) instanceof Map<?, ?> map ? map : Map.of();
   }
 }

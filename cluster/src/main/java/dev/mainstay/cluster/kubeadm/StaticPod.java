@@ -1,12 +1,12 @@
 package dev.mainstay.cluster.kubeadm;
 
+import dev.mainstay.cluster.api.Manifests;
 import dev.mainstay.cluster.api.OrderedMap;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Controller;
 import dev.mainstay.model.DnsName;
 import dev.mainstay.model.yaml.KubernetesYaml;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,13 +14,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Edits the static pod manifests that kubeadm wrote so that they match their node. It restores the
@@ -37,10 +35,6 @@ public final class StaticPod {
 
   /** The annotation that has the names of the flags that a cluster file set. */
   static final String FLAGS = "mainstay.dev/flags";
-
-  /** A status compares each manifest several times, and parsing is slow in a new JVM. */
-  private static final Map<String, Object> PARSED =
-      Collections.synchronizedMap(new WeakHashMap<>());
 
   private StaticPod() {}
 
@@ -290,29 +284,8 @@ public final class StaticPod {
   }
 
   private static Map<String, Object> tree(String text) {
-    try {
-      Object document =
-          copy(
-              PARSED.computeIfAbsent(
-                  text, _ -> new Load(LoadSettings.builder().build()).loadFromString(text)));
-      return document instanceof Map<?, ?> map ? stringKeyed(map) : Map.of();
-    } catch (YamlEngineException torn) {
-      return Map.of();
-    }
-  }
-
-  private static @Nullable Object copy(@Nullable Object value) {
-    if (value instanceof Map<?, ?> map) {
-      Map<Object, @Nullable Object> copy = new LinkedHashMap<>();
-      map.forEach((key, child) -> copy.put(key, copy(child)));
-      return copy;
-    }
-    if (value instanceof List<?> list) {
-      List<@Nullable Object> copy = new ArrayList<>();
-      list.forEach(child -> copy.add(copy(child)));
-      return copy;
-    }
-    return value;
+    JsonNode pod = Manifests.first(text);
+    return pod.isObject() ? stringKeyed(JsonMapper.shared().treeToValue(pod, Map.class)) : Map.of();
   }
 
   static Map<String, Object> annotations(Map<String, Object> pod) {

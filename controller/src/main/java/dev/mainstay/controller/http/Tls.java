@@ -5,12 +5,14 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
@@ -60,17 +62,21 @@ public final class Tls {
   }
 
   /** A context that presents the certificates of {@code keys}, and trusts only {@code cas}. */
-  public static SSLContext context(KeyManager @Nullable [] keys, List<X509Certificate> cas)
-      throws GeneralSecurityException, IOException {
-    KeyStore trusted = emptyStore();
-    for (X509Certificate ca : cas) {
-      trusted.setCertificateEntry("ca" + trusted.size(), ca);
+  public static SSLContext context(
+      KeyManager @Nullable [] keys, Collection<? extends Certificate> cas) {
+    try {
+      KeyStore trusted = emptyStore();
+      for (Certificate ca : cas) {
+        trusted.setCertificateEntry("ca" + trusted.size(), ca);
+      }
+      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(trusted);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(keys, trust.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalStateException("this JDK has no TLS", e);
     }
-    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(trusted);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(keys, trust.getTrustManagers(), null);
-    return context;
   }
 
   /** The first certificate in {@code encoded}, which is in PEM or DER. */

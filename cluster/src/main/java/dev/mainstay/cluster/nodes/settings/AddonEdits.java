@@ -1,6 +1,7 @@
 package dev.mainstay.cluster.nodes.settings;
 
 import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.cluster.api.Manifests;
 import dev.mainstay.cluster.remote.KeyedLines;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,9 +11,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -59,7 +57,7 @@ final class AddonEdits {
       if (words[0].equals("live") && words.length == 2) {
         JSON.readTree(KeyedLines.decode(words[1].strip())).path("items").forEach(live::add);
       } else if (words[0].equals("generated") && words.length == 2) {
-        documents(KeyedLines.decode(words[1].strip()))
+        Manifests.mappings(KeyedLines.decode(words[1].strip()))
             .forEach(object -> generated.put(title(object), object));
       }
     }
@@ -176,20 +174,6 @@ final class AddonEdits {
   }
 
   private static JsonNode yaml(JsonNode text) {
-    return documents(text.asString("")).stream().findFirst().orElse(JSON.missingNode());
-  }
-
-  private static List<JsonNode> documents(String yaml) {
-    List<JsonNode> documents = new ArrayList<>();
-    try {
-      for (Object document : new Load(LoadSettings.builder().build()).loadAllFromString(yaml)) {
-        if (document instanceof Map<?, ?> map) {
-          documents.add(JSON.valueToTree(map));
-        }
-      }
-      return documents;
-    } catch (YamlEngineException malformed) {
-      return List.of();
-    }
+    return Manifests.first(text.asString(""));
   }
 }

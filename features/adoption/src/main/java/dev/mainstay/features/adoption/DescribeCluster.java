@@ -1,5 +1,6 @@
 package dev.mainstay.features.adoption;
 
+import dev.mainstay.cluster.api.Manifests;
 import dev.mainstay.cluster.certificates.KubeadmCertificate;
 import dev.mainstay.cluster.facts.HostPaths;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -259,7 +260,7 @@ final class DescribeCluster {
   private Map<String, Object> kubelet(KubeadmHost host) {
     Map<String, Object> fields =
         Documents.overrides(
-            host.kubeletConfiguration(), Documents.first(master.text("default-config")));
+            host.kubeletConfiguration(), Manifests.first(master.text("default-config")));
     // Mainstay derives these from each host
     fields
         .keySet()
@@ -305,11 +306,11 @@ final class DescribeCluster {
       return "none";
     }
     String defaults =
-        Documents.all(master.text("default-kube-proxy")).stream()
+        Manifests.mappings(master.text("default-kube-proxy")).stream()
             .map(DescribeCluster::proxyConfiguration)
             .collect(Collectors.joining());
     Map<String, Object> fields =
-        Documents.overrides(Documents.first(actual), Documents.first(defaults));
+        Documents.overrides(Manifests.first(actual), Manifests.first(defaults));
     // empty in a cluster that got its pod subnet later
     fields.remove("clusterCIDR", "");
     return fields;

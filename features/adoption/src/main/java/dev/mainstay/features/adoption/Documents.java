@@ -1,47 +1,18 @@
 package dev.mainstay.features.adoption;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads and compares the YAML documents of a kubeadm cluster. */
+/** Compares the YAML documents of a kubeadm cluster. */
 final class Documents {
   private static final Set<String> ZERO =
       Set.of("", "null", "\"\"", "0", "false", "\"0s\"", "\"0\"");
 
   private Documents() {}
-
-  /** All documents in {@code text}; none if it is not YAML. */
-  static List<JsonNode> all(String text) {
-    LoadSettings settings =
-        LoadSettings.builder().setSchema(new CoreSchema()).setAllowDuplicateKeys(true).build();
-    List<JsonNode> documents = new ArrayList<>();
-    try {
-      for (Object document : new Load(settings).loadAllFromString(text)) {
-        if (document instanceof Map<?, ?>) {
-          documents.add(JsonMapper.shared().valueToTree(document));
-        }
-      }
-      return documents;
-    } catch (YamlEngineException | JacksonException invalid) {
-      return List.of();
-    }
-  }
-
-  /** The first document; a missing node if there is none. */
-  static JsonNode first(String text) {
-    return all(text).stream().findFirst().orElseGet(JsonMapper.shared()::missingNode);
-  }
 
   /** Whether both mean the same to a Go program, which reads an omitted field as its zero value. */
   static boolean areSame(JsonNode one, JsonNode other) {

@@ -1,5 +1,6 @@
 package dev.mainstay.features.adoption;
 
+import dev.mainstay.cluster.api.Manifests;
 import dev.mainstay.cluster.certificates.Certificate;
 import dev.mainstay.cluster.certificates.HostCertificates;
 import dev.mainstay.cluster.certificates.KubeadmCertificate;
@@ -131,7 +132,7 @@ record KubeadmHost(
   }
 
   PodManifest manifest(String component) {
-    return new PodManifest(Documents.first(file(StaticPod.path(component))));
+    return new PodManifest(Manifests.first(file(StaticPod.path(component))));
   }
 
   /** The address that this master's API server advertises. */
@@ -141,11 +142,11 @@ record KubeadmHost(
 
   /** What kubeadm generates for this master without custom settings. */
   PodManifest defaultManifest(String component) {
-    return new PodManifest(Documents.first(text("default-" + component)));
+    return new PodManifest(Manifests.first(text("default-" + component)));
   }
 
   JsonNode kubeletConfiguration() {
-    return Documents.first(file("/var/lib/kubelet/config.yaml"));
+    return Manifests.first(file("/var/lib/kubelet/config.yaml"));
   }
 
   boolean servesApi() {
@@ -173,7 +174,7 @@ record KubeadmHost(
   }
 
   JsonNode clusterConfiguration() {
-    return Documents.first(
+    return Manifests.first(
         object("ConfigMap", "kubeadm-config").at("/data/ClusterConfiguration").asString(""));
   }
 

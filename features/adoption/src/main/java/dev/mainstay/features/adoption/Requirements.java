@@ -1,5 +1,6 @@
 package dev.mainstay.features.adoption;
 
+import dev.mainstay.cluster.api.Manifests;
 import dev.mainstay.cluster.certificates.KubeadmCertificate;
 import dev.mainstay.cluster.facts.HostError;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
@@ -293,7 +294,7 @@ final class Requirements {
       if (standard.contains(path)) {
         continue;
       }
-      String pod = Documents.first(host.file(path)).at("/metadata/name").asString("");
+      String pod = Manifests.first(host.file(path)).at("/metadata/name").asString("");
       if (PodManifest.COMPONENTS.contains(pod)) {
         findings.add(
             Problem.error(
@@ -305,7 +306,7 @@ final class Requirements {
         findings.note(
             host.name(),
             path + " stays in effect, but new nodes do not get it",
-            adviseOnStaticPod(new PodManifest(Documents.first(host.file(path)))));
+            adviseOnStaticPod(new PodManifest(Manifests.first(host.file(path)))));
       }
     }
   }
@@ -333,7 +334,7 @@ final class Requirements {
                     .map(flag -> flag.replaceFirst(".*=", "")),
                 Stream.of(
                         kubelet,
-                        Documents.first(host.file("/var/lib/kubelet/instance-config.yaml")))
+                        Manifests.first(host.file("/var/lib/kubelet/instance-config.yaml")))
                     .map(config -> config.path("containerRuntimeEndpoint").asString("")))
             .filter(endpoint -> !ConfigurationFields.isContainerd(endpoint))
             .findFirst()
