@@ -8,7 +8,7 @@ import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.controller.api.ConfigMap;
-import dev.mainstay.controller.api.Json;
+import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.controller.api.Lease;
 import dev.mainstay.controller.api.Page;
 import dev.mainstay.controller.fencing.Budget;
@@ -62,7 +62,8 @@ record FailoverRecords(Map<NodeName, State> states, Optional<Budget> budget) {
           states,
           budget.isNotFound()
               ? Optional.empty()
-              : Optional.of(new Budget(Json.read(budget.text().getBytes(UTF_8), ConfigMap.class))));
+              : Optional.of(
+                  new Budget(GoJson.read(budget.text().getBytes(UTF_8), ConfigMap.class))));
     } catch (IllegalArgumentException unreadable) {
       throw Queries.failed(SUBJECT, String.valueOf(unreadable.getMessage()));
     }

@@ -124,6 +124,12 @@ final class VerdictsTest {
   }
 
   @Test
+  void aBudgetWithoutDataIsNoProblem() {
+    ApiResponse budget = response(200, "{\"metadata\":{}}");
+    assertThat(problems("", budget, Contact.KUBELET, NodeReport.Progress.NONE)).isEmpty();
+  }
+
+  @Test
   void aFailedQueryIsNoEmptyAnswer() {
     assertThatThrownBy(() -> FailoverRecords.of(SPEC, response(500, "{}"), NO_BUDGET))
         .hasMessageContaining("could not check");
