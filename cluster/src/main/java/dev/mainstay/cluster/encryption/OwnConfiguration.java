@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * An EncryptionConfiguration that the user wrote. It contains keys, so it is never shown or stored.
@@ -23,7 +24,9 @@ final class OwnConfiguration {
 
   /** Reads {@code text}. A malformed file has no resources; the API server reports its errors. */
   OwnConfiguration(String text) {
-    for (JsonNode entry : Manifests.first(text).path("resources")) {
+    // Manifests.first would keep the keys in its cache.
+    JsonNode file = Manifests.mappings(text).stream().findFirst().orElse(MissingNode.getInstance());
+    for (JsonNode entry : file.path("resources")) {
       List<List<?>> its = new ArrayList<>();
       entry.path("providers").forEach(provider -> its.addAll(keysOf(provider)));
       if (!its.isEmpty()) {
