@@ -20,6 +20,9 @@ public final class CoreDnsPatch {
 
   /** The file on masters that kubeadm applies whenever it generates CoreDNS. */
   public static HostFile file(DnsSpec dns) {
+    if (!dns.managed()) {
+      return HostFile.absent(PATH);
+    }
     String fields = dns.resources().isEmpty() ? PROBE : PROBE + ", " + resources(dns);
     return new HostFile(
         PATH, "644", "{\"spec\": {\"template\": {%s}}}\n".formatted(container(fields)));

@@ -54,7 +54,7 @@ public record FindLostEdits(Hosts hosts) {
                   masters.getFirst(),
                   "reading the add-ons",
                   "nodes/settings/edits",
-                  Secret.of(KubeadmConfig.ofKubeProxy(before, masters.getFirst(), traits)),
+                  Secret.of(KubeadmConfig.ofAll(before, masters.getFirst(), traits)),
                   arguments,
                   DEADLINE);
     } catch (Failure failed) {
