@@ -3,6 +3,9 @@ package dev.mainstay.operations;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.members.DefragmentEtcd;
+import dev.mainstay.cluster.plan.ReachablePlan;
+import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.cluster.steps.NodeScript;
 import dev.mainstay.model.Message;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PreparedPlan;
@@ -18,16 +21,15 @@ public final class DefragOperation extends SinglePlanOperation {
 
   @Override
   protected PreparedPlan prepare(ManagedCluster cluster, Hosts hosts) throws InterruptedException {
-    DefragmentEtcd defragment = new DefragmentEtcd(hosts, cluster.clock());
-    DefragmentEtcd.Defragmentation planned = defragment.plan(cluster.spec());
+    ReachablePlan planned = new DefragmentEtcd(hosts, cluster.clock()).plan(cluster.spec());
     Proposal.Wording wording =
         new Proposal.Wording(
             Message.of(
                 "etcd is defragmented. Run %s to see the database sizes.",
                 mainstay("etcd members")),
             mainstay("etcd defrag"));
-    return PreparedPlan.of(
+    return PreparedPlan.running(
         new Proposal(cluster.spec(), planned.plan(), planned.unreachable(), wording),
-        (listeners, stop) -> defragment.run(planned, listeners, stop));
+        stop -> NodeScript.runner(new RemoteScripts(hosts, stop)));
   }
 }

@@ -54,8 +54,7 @@ public final class ReleaseOperation extends SinglePlanOperation {
                 + (decrypts
                     ? " Its pods then send their traffic between nodes in clear text."
                     : ""));
-    return PreparedPlan.of(
-        new Proposal(cluster.spec(), plan, List.of(), danger, wording),
-        (listeners, stop) -> release.run(plan, listeners, stop));
+    return PreparedPlan.running(
+        new Proposal(cluster.spec(), plan, List.of(), danger, wording), release::runner);
   }
 }

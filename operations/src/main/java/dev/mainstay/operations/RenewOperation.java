@@ -3,6 +3,7 @@ package dev.mainstay.operations;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.RenewCertificates;
+import dev.mainstay.cluster.plan.ReachablePlan;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.Message;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -37,7 +38,7 @@ public final class RenewOperation extends SinglePlanOperation {
   @Override
   protected PreparedPlan prepare(ManagedCluster cluster, Hosts hosts) throws InterruptedException {
     RenewCertificates renew = new RenewCertificates(hosts, cluster.clock());
-    RenewCertificates.Renewal renewal =
+    ReachablePlan renewal =
         all ? renew.planAll(cluster.spec()) : renew.planDue(cluster.spec(), within);
     Proposal.Wording wording =
         new Proposal.Wording(
@@ -55,6 +56,6 @@ public final class RenewOperation extends SinglePlanOperation {
                         : within.map(time -> " --within " + GoDuration.text(time)).orElse(""))));
     return PreparedPlan.running(
         new Proposal(cluster.spec(), renewal.plan(), renewal.unreachable(), wording),
-        stop -> renew.runner(renewal, stop));
+        stop -> renew.runner(cluster.spec(), stop));
   }
 }

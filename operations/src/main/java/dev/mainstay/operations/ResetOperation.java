@@ -3,6 +3,7 @@ package dev.mainstay.operations;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.nodes.remove.ResetCluster;
+import dev.mainstay.cluster.plan.ReachablePlan;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NetworkSpec;
@@ -30,7 +31,7 @@ public final class ResetOperation extends SinglePlanOperation {
   @Override
   protected PreparedPlan prepare(ManagedCluster cluster, Hosts hosts) throws InterruptedException {
     ResetCluster reset = new ResetCluster(hosts, cluster.clock());
-    ResetCluster.Reset planned = reset.plan(cluster.spec());
+    ReachablePlan planned = reset.plan(cluster.spec());
     Proposal.Wording wording =
         new Proposal.Wording(
             Message.of(

@@ -38,8 +38,8 @@ public final class RotateKeyOperation extends SinglePlanOperation {
                     + " new key.",
                 mainstay("etcd backup")),
             mainstay(COMMAND));
-    return PreparedPlan.of(
+    return PreparedPlan.running(
         new Proposal(cluster.spec(), planned.plan(), notes, Optional.empty(), wording),
-        (listeners, stop) -> rotate.run(planned, listeners, stop));
+        stop -> rotate.runner(planned, stop));
   }
 }

@@ -4,6 +4,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.RunOptions;
 import dev.mainstay.cluster.etcd.restore.UndoEtcd;
+import dev.mainstay.cluster.plan.ReachablePlan;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.apply.NodeOptions;
@@ -27,7 +28,7 @@ public final class UndoOperation extends SinglePlanOperation {
   @Override
   protected PreparedPlan prepare(ManagedCluster cluster, Hosts hosts) throws InterruptedException {
     UndoEtcd undo = new UndoEtcd(hosts, cluster.clock());
-    UndoEtcd.Undo planned = undo.plan(cluster.spec(), lost);
+    ReachablePlan planned = undo.plan(cluster.spec(), lost);
     Proposal.Wording wording =
         new Proposal.Wording(
             Message.of(
@@ -40,7 +41,7 @@ public final class UndoOperation extends SinglePlanOperation {
             mainstay("etcd undo" + RunOptions.options("--lost", lost)));
     return PreparedPlan.running(
         new Proposal(cluster.spec(), planned.plan(), planned.unreachable(), wording),
-        stop -> undo.runner(planned, stop));
+        stop -> undo.runner(cluster.spec(), stop));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.mainstay.cluster.certificates;
 
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.ReachablePlan;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.VerifyCluster;
@@ -31,31 +32,21 @@ import java.util.TreeMap;
 public record RenewCertificates(Hosts hosts, Clock clock) {
 
   /**
-   * A planned renewal.
-   *
-   * @param unreachable the hosts that are skipped because they are unreachable
-   */
-  public record Renewal(ClusterSpec spec, Plan<Action> plan, List<Failure> unreachable) {
-    public Renewal {
-      unreachable = List.copyOf(unreachable);
-    }
-  }
-
-  /**
    * Plans the renewal of all that ends {@code within} a span; without one, of what is due.
    *
    * @throws Failure.Refused if anything is due that cannot be signed here
    */
-  public Renewal planDue(ClusterSpec spec, Optional<Duration> within) throws InterruptedException {
+  public ReachablePlan planDue(ClusterSpec spec, Optional<Duration> within)
+      throws InterruptedException {
     return plan(spec, PlanRenewal.Extent.DUE, new DueDate(within));
   }
 
   /** Plans the renewal of everything that kubeadm made; as {@link #planDue} else. */
-  public Renewal planAll(ClusterSpec spec) throws InterruptedException {
+  public ReachablePlan planAll(ClusterSpec spec) throws InterruptedException {
     return plan(spec, PlanRenewal.Extent.ALL, DueDate.RULE);
   }
 
-  private Renewal plan(ClusterSpec spec, PlanRenewal.Extent extent, DueDate due)
+  private ReachablePlan plan(ClusterSpec spec, PlanRenewal.Extent extent, DueDate due)
       throws InterruptedException {
     Map<NodeName, Failure> unreachable = new TreeMap<>();
     Map<NodeName, HostCertificates> seen =
@@ -81,11 +72,10 @@ public record RenewCertificates(Hosts hosts, Clock clock) {
               VerifyCluster.TITLE,
               List.of(VerifyCluster.step(StepReason.CLUSTER_CHANGED, ids))));
     }
-    return new Renewal(spec, new Plan<>(phases), List.copyOf(unreachable.values()));
+    return ReachablePlan.of(new Plan<>(phases), unreachable.values());
   }
 
-  public StepRunner<Action> runner(Renewal renewal, StopSignal stop) {
-    ClusterSpec spec = renewal.spec();
+  public StepRunner<Action> runner(ClusterSpec spec, StopSignal stop) {
     RemoteScripts remote = new RemoteScripts(hosts, stop);
 
     return (step, progress) ->

@@ -13,11 +13,8 @@ import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.ControlPlane;
 import dev.mainstay.cluster.stored.StoredFormat;
-import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.RunListener;
-import dev.mainstay.engine.Step;
-import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -25,8 +22,6 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
-import java.util.List;
-import java.util.Map;
 
 /** Encrypts all Secrets with a new key, or finishes a rotation that was interrupted. */
 public record RotateKey(Hosts hosts, Clock clock) {
@@ -111,21 +106,13 @@ public record RotateKey(Hosts hosts, Clock clock) {
         Message.of("Nothing was changed. %s", advice));
   }
 
-  /** Runs the plan, and returns the result of each step. */
-  public Map<Step<Action>, StepResult> run(
-      Rotation rotation, List<RunListener<Action>> listeners, StopSignal stop)
-      throws InterruptedException {
+  /** Runs the steps of {@code rotation}. */
+  public StepRunner<Action> runner(Rotation rotation, StopSignal stop) {
     ClusterSpec spec = rotation.spec();
     ClusterFacts facts = rotation.facts();
     RemoteScripts remote = new RemoteScripts(hosts, stop);
     ControlPlane controlPlane = new ControlPlane(spec, facts, remote);
     SecretsSteps steps = new SecretsSteps(spec, facts, remote, controlPlane);
-    return new Apply<Action>(
-            (step, progress) -> steps.run((SecretsAction) step.action(), progress),
-            listeners,
-            stop,
-            spec.masters().size(),
-            System::nanoTime)
-        .run(rotation.plan());
+    return (step, progress) -> steps.run((SecretsAction) step.action(), progress);
   }
 }

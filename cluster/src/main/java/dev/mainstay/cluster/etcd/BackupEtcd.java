@@ -174,7 +174,7 @@ public record BackupEtcd(Hosts hosts, Clock clock) {
     BackupFolder.make(file.toAbsolutePath().normalize().resolveSibling(".").normalize());
     Path part = BackupFolder.part(file);
     try {
-      MessageDigest written = BackupFile.sha256();
+      MessageDigest written = Digests.sha256();
       BackupRecord record = receive(source, open(part, written, recipients));
       if (!recipients.isEmpty()) {
         record = record.with(new BackupRecord.Encrypted(recipients, Digests.hex(written)));
@@ -232,7 +232,7 @@ public record BackupEtcd(Hosts hosts, Clock clock) {
       throws IOException {
     Path part = BackupFolder.part(beside);
     try {
-      try (OutputStream out = open(part, BackupFile.sha256(), recipients)) {
+      try (OutputStream out = open(part, Digests.sha256(), recipients)) {
         out.write(content);
       }
       BackupFolder.keepAnew(part, beside);
@@ -313,7 +313,7 @@ public record BackupEtcd(Hosts hosts, Clock clock) {
     private static final int LONGEST = 16 * 1024;
 
     private final OutputStream target;
-    private final MessageDigest digest = BackupFile.sha256();
+    private final MessageDigest digest = Digests.sha256();
     private final StringBuilder header = new StringBuilder();
     private boolean inBody;
     private long bytes;

@@ -117,8 +117,8 @@ public record BackupFile(
    * @throws Failure.Failed if it is no whole snapshot, or not the recorded one
    */
   Checked check() {
-    MessageDigest whole = sha256();
-    MessageDigest body = sha256();
+    MessageDigest whole = Digests.sha256();
+    MessageDigest body = Digests.sha256();
     byte[] tail = new byte[0];
     long size = 0;
     try (InputStream in = new DigestInputStream(snapshot(), whole)) {
@@ -173,9 +173,5 @@ public record BackupFile(
         EtcdError.BACKUP_DAMAGED,
         path + " is not a usable backup: " + what,
         "Do not rely on this file. Use another backup, or take a new one.");
-  }
-
-  public static MessageDigest sha256() {
-    return Digests.sha256();
   }
 }

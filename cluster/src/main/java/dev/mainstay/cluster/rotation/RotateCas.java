@@ -3,11 +3,10 @@ package dev.mainstay.cluster.rotation;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.certificates.Certificate;
-import dev.mainstay.cluster.certificates.CertificateAction;
+import dev.mainstay.cluster.certificates.RenewCertificates;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.remote.RemoteScripts;
-import dev.mainstay.cluster.steps.VerifyCluster;
 import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.FanOut;
 import dev.mainstay.engine.Plan;
@@ -99,17 +98,11 @@ public record RotateCas(Hosts hosts, Clock clock) {
   }
 
   public StepRunner<Action> runner(Rotation rotation, StopSignal stop) {
-    ClusterSpec spec = rotation.spec();
-    RemoteScripts remote = new RemoteScripts(hosts, stop);
-    RotationSteps steps = new RotationSteps(spec, remote);
-
-    return (step, progress) -> {
-      if (step.action() instanceof RotationAction action) {
-        return steps.run(action, progress);
-      }
-      return step.action() instanceof CertificateAction action
-          ? action.run(spec, remote, progress)
-          : VerifyCluster.awaitNow(spec, remote, new Observe(hosts, clock), progress);
-    };
+    RotationSteps steps = new RotationSteps(rotation.spec(), new RemoteScripts(hosts, stop));
+    StepRunner<Action> renewals = new RenewCertificates(hosts, clock).runner(rotation.spec(), stop);
+    return (step, progress) ->
+        step.action() instanceof RotationAction action
+            ? steps.run(action, progress)
+            : renewals.run(step, progress);
   }
 }

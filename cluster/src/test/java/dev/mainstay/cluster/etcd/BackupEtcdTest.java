@@ -3,6 +3,7 @@ package dev.mainstay.cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.bundle.Digests;
 import dev.mainstay.cluster.fixture.FakeHosts;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Golden;
@@ -181,7 +182,7 @@ final class BackupEtcdTest {
     byte[] sealed = Files.readAllBytes(made.file());
     assertThat(new String(sealed, StandardCharsets.ISO_8859_1)).doesNotContain("Secrets");
     assertThat(made.record().encrypted().orElseThrow().sha256())
-        .isEqualTo(HexFormat.of().formatHex(BackupFile.sha256().digest(sealed)));
+        .isEqualTo(HexFormat.of().formatHex(Digests.sha256().digest(sealed)));
     assertThatThrownBy(() -> BackupFile.open(made.file(), Optional.empty()))
         .isInstanceOf(Failure.Usage.class)
         .hasMessageContaining("is encrypted");

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.bundle.Digests;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.model.Failure;
@@ -24,7 +25,7 @@ public final class BackupFileTest {
     byte[] body = new byte[size];
     new Random(3).nextBytes(body);
     byte[] whole = Arrays.copyOf(body, size + 32);
-    System.arraycopy(BackupFile.sha256().digest(body), 0, whole, size, 32);
+    System.arraycopy(Digests.sha256().digest(body), 0, whole, size, 32);
     return whole;
   }
 
@@ -51,7 +52,7 @@ public final class BackupFileTest {
         1,
         1,
         bytes.length,
-        HexFormat.of().formatHex(BackupFile.sha256().digest(bytes)),
+        HexFormat.of().formatHex(Digests.sha256().digest(bytes)),
         Optional.empty());
   }
 

@@ -75,7 +75,7 @@ record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead)
                       provided.cluster().clock().instant());
               return true;
             });
-    return PreparedPlan.of(
+    return PreparedPlan.running(
         new Proposal(
             applied,
             plan,
@@ -83,7 +83,7 @@ record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead)
             Optional.empty(),
             new Proposal.Wording(
                 Message.from("The server is ready."), mainstay("autopilot resume"))),
-        (listeners, stop) -> ServerSteps.run(plan, listeners, stop));
+        ServerSteps::runner);
   }
 
   /** The applied configuration has no key file. */

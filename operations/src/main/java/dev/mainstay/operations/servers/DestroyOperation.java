@@ -88,10 +88,7 @@ public final class DestroyOperation implements Operation {
                 // The lock dies with the masters, so it can only show that no other run is active.
                 cluster.with(inventory.current(provided.file())).lock(hosts).close();
               }
-              return LockedPlan.withoutLock(
-                  PreparedPlan.of(
-                      proposal,
-                      (listeners, signal) -> ServerSteps.run(proposal.plan(), listeners, signal)));
+              return LockedPlan.withoutLock(PreparedPlan.running(proposal, ServerSteps::runner));
             });
     if (result.isDone()) {
       provided.forget();

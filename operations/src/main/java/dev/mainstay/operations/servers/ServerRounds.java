@@ -2,7 +2,6 @@ package dev.mainstay.operations.servers;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.ChangeError;
 import dev.mainstay.cluster.changes.RunOptions;
 import dev.mainstay.cluster.gate.Consent;
@@ -180,8 +179,7 @@ public record ServerRounds(ProvidedCluster provided, PlanRunner runner) {
     return new PreparedPlan(
         proposal,
         RequestJournal.write(request),
-        (listeners, stop) ->
-            new ApplyChanges.Result(ServerSteps.run(proposal.plan(), listeners, stop)));
+        PreparedPlan.running(proposal, ServerSteps::runner).work());
   }
 
   /**

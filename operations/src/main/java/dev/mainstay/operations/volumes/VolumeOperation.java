@@ -157,7 +157,7 @@ public final class VolumeOperation extends SinglePlanOperation {
     Failure.throwIfPresent(
         new LossGate(new Consent(consent, Set.of(), accepted, false))
             .refusal(plan.losses(), wording.resume().arguments()));
-    return PreparedPlan.of(
+    return PreparedPlan.running(
         new Proposal(
             cluster.spec(),
             plan.plan(),
@@ -166,10 +166,8 @@ public final class VolumeOperation extends SinglePlanOperation {
             plan.notes(),
             Loss.danger(plan.losses()).or(() -> danger),
             wording),
-        (listeners, stop) ->
-            plan.run(
-                VolumeContext.of(cluster.spec(), new RemoteScripts(hosts, stop), cluster.clock()),
-                listeners,
-                stop));
+        stop ->
+            VolumePlan.runner(
+                VolumeContext.of(cluster.spec(), new RemoteScripts(hosts, stop), cluster.clock())));
   }
 }

@@ -3,17 +3,13 @@ package dev.mainstay.cluster.etcd.members;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.ReachablePlan;
 import dev.mainstay.cluster.plan.StepReason;
-import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.NodeScript;
-import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.Step;
-import dev.mainstay.engine.StepResult;
-import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
@@ -24,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -36,24 +31,13 @@ public record DefragmentEtcd(Hosts hosts, Clock clock) {
   private static final Duration SHORT = Duration.ofMinutes(13);
 
   /**
-   * A planned defragmentation.
-   *
-   * @param unreachable the masters that are skipped because they are unreachable, with the reason
-   */
-  public record Defragmentation(ClusterSpec spec, Plan<Action> plan, List<Failure> unreachable) {
-    public Defragmentation {
-      unreachable = List.copyOf(unreachable);
-    }
-  }
-
-  /**
    * Plans it; nothing is changed.
    *
    * @throws Failure.Refused if a majority of members would be lost while one answers nobody
    */
-  public Defragmentation plan(ClusterSpec spec) throws InterruptedException {
+  public ReachablePlan plan(ClusterSpec spec) throws InterruptedException {
     EtcdView view = new ObserveEtcd(hosts).managed(spec, clock);
-    return new Defragmentation(spec, plan(view), List.copyOf(view.unreachable().values()));
+    return ReachablePlan.of(plan(view), view.unreachable().values());
   }
 
   static Plan<Action> plan(EtcdView view) {
@@ -103,16 +87,6 @@ public record DefragmentEtcd(Hosts hosts, Clock clock) {
     }
     return new Plan<>(
         List.of(new Phase<>(PHASE, "defragment one member at a time, the leader last", steps)));
-  }
-
-  /** Carries it out; one result a step. */
-  public Map<Step<Action>, StepResult> run(
-      Defragmentation planned, List<RunListener<Action>> listeners, StopSignal stop)
-      throws InterruptedException {
-
-    return new Apply<>(
-            NodeScript.runner(new RemoteScripts(hosts, stop)), listeners, stop, 1, System::nanoTime)
-        .run(planned.plan());
   }
 
   private static void append(

@@ -12,6 +12,7 @@ import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.ReachablePlan;
 import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.Apply;
@@ -64,23 +65,14 @@ public record RestoreEtcd(Hosts hosts, Clock clock) {
       boolean goesOn,
       boolean endsOnly,
       List<NodeName> without,
-      Internals internals) {
+      Snapshot snapshot) {
     public Restore {
       without = List.copyOf(without);
     }
 
     /** Whether the backup's encryption keys for Secrets replace those of the masters. */
     public boolean replacesEncryptionKeys() {
-      return internals.snapshot.encryptionConfig().isPresent();
-    }
-  }
-
-  /** The data that running the restore needs. */
-  public static final class Internals {
-    private final Snapshot snapshot;
-
-    private Internals(Snapshot snapshot) {
-      this.snapshot = snapshot;
+      return snapshot.encryptionConfig().isPresent();
     }
   }
 
@@ -126,12 +118,11 @@ public record RestoreEtcd(Hosts hosts, Clock clock) {
         planned.goesOn(),
         planned.endsOnly(),
         planned.without().stream().map(NodeSpec::name).toList(),
-        new Internals(
-            new Snapshot(
-                VerifyBackup.stream(file),
-                checked,
-                file.record().filter(BackupRecord::precedesAdoption).isPresent() ? "-" : clusterId,
-                BackupKeys.encryptionConfigOf(file, clusterId))));
+        new Snapshot(
+            VerifyBackup.stream(file),
+            checked,
+            file.record().filter(BackupRecord::precedesAdoption).isPresent() ? "-" : clusterId,
+            BackupKeys.encryptionConfigOf(file, clusterId)));
   }
 
   /** The workers that let us in. */
@@ -197,7 +188,7 @@ public record RestoreEtcd(Hosts hosts, Clock clock) {
             restore.spec(),
             new RemoteScripts(hosts, stop),
             new Observe(hosts, clock),
-            restore.internals().snapshot,
+            restore.snapshot(),
             warnings::add);
     Map<Step<Action>, StepResult> results =
         new Apply<>(steps.guardedBy(stop), listeners, stop).run(restore.plan());
@@ -229,10 +220,10 @@ public record RestoreEtcd(Hosts hosts, Clock clock) {
       Failure.throwIfPresent(stop.guardSays());
       StopSignal fresh = new StopSignal();
       UndoEtcd undoing = new UndoEtcd(hosts, clock);
-      UndoEtcd.Undo undo = undoing.plan(spec, Set.of());
+      ReachablePlan undo = undoing.plan(spec, Set.of());
       List<Message> failed = new ArrayList<>();
       undo.unreachable().forEach(host -> failed.add(host.report()));
-      new Apply<>(undoing.runner(undo, fresh), List.of(), fresh)
+      new Apply<>(undoing.runner(spec, fresh), List.of(), fresh)
           .run(undo.plan()).values().stream()
               .filter(result -> !result.isDone())
               .forEach(result -> failed.add(result.report()));

@@ -7,6 +7,7 @@ import dev.mainstay.cluster.etcd.members.EtcdFacts.Restoring;
 import dev.mainstay.cluster.etcd.members.EtcdView;
 import dev.mainstay.cluster.etcd.members.ObserveEtcd;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.ReachablePlan;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Apply.StepRunner;
@@ -36,27 +37,16 @@ public record UndoEtcd(Hosts hosts, Clock clock) {
   private static final String UNDO = "etcd/undo";
 
   /**
-   * A planned undo. The plan is empty if nothing was interrupted.
-   *
-   * @param unreachable the masters that are skipped, with the reason
-   */
-  public record Undo(ClusterSpec spec, Plan<Action> plan, List<Failure> unreachable) {
-    public Undo {
-      unreachable = List.copyOf(unreachable);
-    }
-  }
-
-  /**
    * Plans it; nothing is changed.
    *
    * @param lost masters that are gone for good, whatever they were started on
    * @throws Failure.Refused if a master was started on its new data, or so many cannot be asked
    *     that they may have been
    */
-  public Undo plan(ClusterSpec spec, Set<NodeName> lost) throws InterruptedException {
+  public ReachablePlan plan(ClusterSpec spec, Set<NodeName> lost) throws InterruptedException {
     EtcdView view = new ObserveEtcd(hosts).managed(spec, clock);
     view.clusterId();
-    return new Undo(spec, plan(view, lost), List.copyOf(view.unreachable().values()));
+    return ReachablePlan.of(plan(view, lost), view.unreachable().values());
   }
 
   static Plan<Action> plan(EtcdView view, Set<NodeName> lost) {
@@ -133,7 +123,7 @@ public record UndoEtcd(Hosts hosts, Clock clock) {
     return view.restore(master).map(one -> one.id().equals(restore.id())).orElse(false);
   }
 
-  public StepRunner<Action> runner(Undo undo, StopSignal stop) {
-    return EtcdSteps.withoutSnapshot(undo.spec(), hosts, clock, stop);
+  public StepRunner<Action> runner(ClusterSpec spec, StopSignal stop) {
+    return EtcdSteps.withoutSnapshot(spec, hosts, clock, stop);
   }
 }

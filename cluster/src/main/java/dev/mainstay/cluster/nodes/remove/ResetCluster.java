@@ -7,6 +7,7 @@ import dev.mainstay.cluster.nodes.NodeError;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.cluster.plan.Action;
+import dev.mainstay.cluster.plan.ReachablePlan;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.HostFile;
@@ -43,24 +44,17 @@ public record ResetCluster(Hosts hosts, Clock clock) {
   private static final Duration DEADLINE = Duration.ofMinutes(20);
 
   /**
-   * A planned reset, with one step for each host that Mainstay has changed.
-   *
-   * @param unreachable the hosts that cannot be reached and are left as they are
-   */
-  public record Reset(Plan<Action> plan, List<Failure> unreachable) {}
-
-  /**
    * Plans the reset of {@code spec}'s hosts.
    *
    * @throws Failure.Refused if a host belongs to another cluster, also to one of the same name, or
    *     is another node
    */
-  public Reset plan(ClusterSpec spec) throws InterruptedException {
+  public ReachablePlan plan(ClusterSpec spec) throws InterruptedException {
     return plan(
         spec, new Observe(hosts, clock).all(spec), new InspectSpares(hosts, clock).all(spec));
   }
 
-  static Reset plan(ClusterSpec spec, ClusterFacts facts, List<Spare> spares) {
+  static ReachablePlan plan(ClusterSpec spec, ClusterFacts facts, List<Spare> spares) {
     List<Step<Action>> steps = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
       Optional<HostFacts> host = facts.host(node.name());
@@ -107,9 +101,8 @@ public record ResetCluster(Hosts hosts, Clock clock) {
                         why.code(), why.where(), why.what(), why.remedy(), true)));
       }
     }
-    return new Reset(
-        new Plan<>(List.of(new Phase<>("hosts/reset", "reset the hosts", steps))),
-        List.copyOf(unreachable));
+    return ReachablePlan.of(
+        new Plan<>(List.of(new Phase<>("hosts/reset", "reset the hosts", steps))), unreachable);
   }
 
   /** What the reset of one host does. */

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.etcd.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.bundle.Digests;
 import dev.mainstay.cluster.etcd.AgeEncryption;
 import dev.mainstay.cluster.etcd.AgeEncryptionTest;
 import dev.mainstay.cluster.etcd.BackupFile;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** How a restore validates and describes its backup file. */
 final class RestoreEtcdTest {
   private static final byte[] SNAPSHOT = BackupFileTest.snapshot(1000);
-  private static final String SHA = HexFormat.of().formatHex(BackupFile.sha256().digest(SNAPSHOT));
+  private static final String SHA = HexFormat.of().formatHex(Digests.sha256().digest(SNAPSHOT));
 
   @TempDir Path folder = Path.of("");
   private final ClusterSpec spec = Fixture.spec(3, 0);

@@ -2,14 +2,12 @@ package dev.mainstay.features.servers;
 
 import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.Step;
-import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.features.servers.ServerPlan.Creation;
 import dev.mainstay.features.servers.providers.Resource;
@@ -19,7 +17,6 @@ import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -38,13 +35,9 @@ public record ServerSteps(OwnServers servers, Prices prices) {
     boolean run(Progress progress, StopSignal stop) throws InterruptedException;
   }
 
-  /** Runs a plan of {@link ServerAction}s. */
-  public static Map<Step<Action>, StepResult> run(
-      Plan<Action> plan, List<RunListener<Action>> listeners, StopSignal stop)
-      throws InterruptedException {
-    return new Apply<Action>(
-            (step, progress) -> ((ServerAction) step.action()).run(progress, stop), listeners, stop)
-        .run(plan);
+  /** Runs {@link ServerAction}s. */
+  public static StepRunner<Action> runner(StopSignal stop) {
+    return (step, progress) -> ((ServerAction) step.action()).run(progress, stop);
   }
 
   /**

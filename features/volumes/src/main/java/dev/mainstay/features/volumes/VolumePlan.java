@@ -3,14 +3,11 @@ package dev.mainstay.features.volumes;
 import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.engine.Apply;
+import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.Step;
-import dev.mainstay.engine.StepResult;
-import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,16 +71,11 @@ public record VolumePlan(Plan<Action> plan, List<Message> notes, List<Loss> loss
         List.of());
   }
 
-  public Map<Step<Action>, StepResult> run(
-      VolumeContext context, List<RunListener<Action>> listeners, StopSignal stop)
-      throws InterruptedException {
-    return new Apply<Action>(
-            (step, progress) -> {
-              ((VolumeAction) step.action()).run(context, progress);
-              return true;
-            },
-            listeners,
-            stop)
-        .run(plan);
+  /** Runs the steps of such a plan. */
+  public static StepRunner<Action> runner(VolumeContext context) {
+    return (step, progress) -> {
+      ((VolumeAction) step.action()).run(context, progress);
+      return true;
+    };
   }
 }

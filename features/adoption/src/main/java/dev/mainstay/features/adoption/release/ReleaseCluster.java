@@ -16,14 +16,11 @@ import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.cluster.steps.NodeScript;
 import dev.mainstay.cluster.stored.StoredFormat;
-import dev.mainstay.engine.Apply;
 import dev.mainstay.engine.Apply.StepRunner;
 import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
-import dev.mainstay.engine.RunListener;
 import dev.mainstay.engine.Step;
-import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -34,7 +31,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -145,17 +141,12 @@ public record ReleaseCluster(Hosts hosts, Clock clock) {
             mainstay("status")));
   }
 
-  /** Runs a plan from {@link #plan}. */
-  public Map<Step<Action>, StepResult> run(
-      Plan<Action> plan, List<RunListener<Action>> listeners, StopSignal stop)
-      throws InterruptedException {
-
+  /** Runs the steps of {@link #plan}. */
+  public StepRunner<Action> runner(StopSignal stop) {
     RemoteScripts remote = new RemoteScripts(hosts, stop);
-    StepRunner<Action> runner =
-        (step, progress) ->
-            step.action() instanceof StopEncrypting action
-                ? action.run(remote)
-                : NodeScript.runner(remote).run(step, progress);
-    return new Apply<>(runner, listeners, stop).run(plan);
+    return (step, progress) ->
+        step.action() instanceof StopEncrypting action
+            ? action.run(remote)
+            : NodeScript.runner(remote).run(step, progress);
   }
 }
