@@ -12,9 +12,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Mutable: watches the local proxies of the clusters that someone is looking at. All viewers of a
@@ -30,7 +31,7 @@ public final class LiveMaps implements AutoCloseable {
   private final Observations observations;
   private final Jobs jobs;
   private final Clock clock;
-  private final Map<String, Watch> watches = new HashMap<>();
+  private final Map<String, Watch> watches = new ConcurrentHashMap<>();
 
   /** {@code omitted} is the number of workers that are not watched. */
   public record LiveMap(List<LiveNode> masters, List<LiveNode> workers, int omitted) {}
@@ -45,8 +46,8 @@ public final class LiveMaps implements AutoCloseable {
     final Workspace workspace;
     final StatusOperation.ProxyWatch proxies;
     final int omitted;
-    Instant usedAt = Instant.EPOCH;
-    List<WatchProxies.State> states = List.of();
+    final AtomicReference<List<WatchProxies.State>> states = new AtomicReference<>(List.of());
+    volatile Instant usedAt = Instant.EPOCH;
 
     Watch(long revision, Workspace workspace) {
       ManagedCluster cluster = workspace.cluster();
@@ -74,14 +75,11 @@ public final class LiveMaps implements AutoCloseable {
     Watch watch = watch(cluster);
     List<WatchProxies.View> views = watch.proxies.proxies().views();
     List<WatchProxies.State> states = views.stream().map(WatchProxies.View::state).toList();
-    boolean hasChanged;
-    synchronized (this) {
-      hasChanged =
-          !watch.states.isEmpty()
-              && !watch.states.contains(WatchProxies.State.CONNECTING)
-              && !watch.states.equals(states);
-      watch.states = states;
-    }
+    List<WatchProxies.State> before = watch.states.getAndSet(states);
+    boolean hasChanged =
+        !before.isEmpty()
+            && !before.contains(WatchProxies.State.CONNECTING)
+            && !before.equals(states);
     if (hasChanged) {
       jobs.submit(Job.CHECK, cluster);
     }
@@ -105,20 +103,15 @@ public final class LiveMaps implements AutoCloseable {
 
   private Watch watch(String cluster) {
     long revision = workspaces.clusters().get(cluster).revision();
-    synchronized (this) {
-      Watch present = watches.get(cluster);
-      if (present != null && present.revision == revision) {
-        present.usedAt = clock.instant();
-        return present;
-      }
+    Watch present = watches.get(cluster);
+    if (present != null && present.revision == revision) {
+      present.usedAt = clock.instant();
+      return present;
     }
     // Reading the file may wait for DNS, which must not block the maps of other clusters.
     Watch opened = open(cluster, revision);
-    Watch replaced;
-    synchronized (this) {
-      opened.usedAt = clock.instant();
-      replaced = watches.put(cluster, opened);
-    }
+    opened.usedAt = clock.instant();
+    Watch replaced = watches.put(cluster, opened);
     if (replaced != null) {
       replaced.close();
     }
@@ -141,15 +134,8 @@ public final class LiveMaps implements AutoCloseable {
    */
   public void sweep() {
     Instant now = clock.instant();
-    Map<String, Watch> all;
-    synchronized (this) {
-      all = Map.copyOf(watches);
-    }
-    all.forEach((cluster, watch) -> {
-      boolean isIdle;
-      synchronized (this) {
-        isIdle = watch.usedAt.plus(IDLE).isBefore(now);
-      }
+    watches.forEach((cluster, watch) -> {
+      boolean isIdle = watch.usedAt.plus(IDLE).isBefore(now);
       if (isIdle
           || workspaces.clusters().find(cluster).isEmpty()
           || watch.workspace.hasOutdatedLogins()) {
@@ -173,18 +159,13 @@ public final class LiveMaps implements AutoCloseable {
   }
 
   private void end(String cluster, Watch watch) {
-    boolean isRemoved;
-    synchronized (this) {
-      isRemoved = watches.remove(cluster, watch);
-    }
-    if (isRemoved) {
+    if (watches.remove(cluster, watch)) {
       watch.close();
     }
   }
 
   @Override
-  public synchronized void close() {
-    watches.values().forEach(Watch::close);
-    watches.clear();
+  public void close() {
+    watches.forEach(this::end);
   }
 }
