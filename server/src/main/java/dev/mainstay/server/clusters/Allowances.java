@@ -1,7 +1,6 @@
 package dev.mainstay.server.clusters;
 
 import dev.mainstay.features.servers.ProviderTypes;
-import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
@@ -9,7 +8,6 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.provider.ProviderAccess;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.KeyMatches;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +107,7 @@ public final class Allowances {
 
   /** {@code hosts} without this machine, which is recognized by its host key under any address. */
   Hosts withoutOwnMachine(Hosts hosts) {
-    return new Hosts() {
+    return new ForwardingHosts(hosts) {
       @Override
       public Host login(NodeSpec node) throws InterruptedException {
         Host host = hosts.login(node);
@@ -123,22 +121,6 @@ public final class Allowances {
               false);
         }
         return host;
-      }
-
-      @Override
-      public KeyMatches findKeys(List<NodeSpec> nodes, List<Address> addresses)
-          throws InterruptedException {
-        return hosts.findKeys(nodes, addresses);
-      }
-
-      @Override
-      public Optional<String> loginKey(NodeSpec node) {
-        return hosts.loginKey(node);
-      }
-
-      @Override
-      public void close() {
-        hosts.close();
       }
     };
   }

@@ -1,13 +1,9 @@
 package dev.mainstay.server.health;
 
-import dev.mainstay.model.Address;
-import dev.mainstay.model.NodeSpec;
 import dev.mainstay.operations.run.ManagedCluster;
-import dev.mainstay.ssh.Host;
+import dev.mainstay.server.clusters.ForwardingHosts;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.KeyMatches;
 import dev.mainstay.ssh.KnownHosts;
-import java.util.List;
 
 /** Lets several read-only operations use the same SSH connections, until it is closed. */
 final class SharedLogins implements AutoCloseable {
@@ -21,18 +17,7 @@ final class SharedLogins implements AutoCloseable {
 
   ManagedCluster cluster() {
     Hosts borrowed =
-        new Hosts() {
-          @Override
-          public Host login(NodeSpec node) throws InterruptedException {
-            return hosts.login(node);
-          }
-
-          @Override
-          public KeyMatches findKeys(List<NodeSpec> nodes, List<Address> addresses)
-              throws InterruptedException {
-            return hosts.findKeys(nodes, addresses);
-          }
-
+        new ForwardingHosts(hosts) {
           @Override
           public void close() {}
         };

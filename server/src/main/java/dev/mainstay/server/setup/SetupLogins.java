@@ -1,13 +1,12 @@
 package dev.mainstay.server.setup;
 
-import dev.mainstay.model.Address;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.server.clusters.ForwardingHosts;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.HostKeyPolicy;
 import dev.mainstay.ssh.Hosts;
-import dev.mainstay.ssh.KeyMatches;
 import dev.mainstay.ssh.RemoteCommand;
 import java.util.Comparator;
 import java.util.List;
@@ -53,7 +52,7 @@ final class SetupLogins implements HostKeyPolicy {
   }
 
   Hosts recording(Hosts hosts) {
-    return new Hosts() {
+    return new ForwardingHosts(hosts) {
       @Override
       public Host login(NodeSpec node) throws InterruptedException {
         try {
@@ -68,17 +67,6 @@ final class SetupLogins implements HostKeyPolicy {
           outcomes.put(node, Optional.of(failure));
           throw failure;
         }
-      }
-
-      @Override
-      public KeyMatches findKeys(List<NodeSpec> nodes, List<Address> addresses)
-          throws InterruptedException {
-        return hosts.findKeys(nodes, addresses);
-      }
-
-      @Override
-      public void close() {
-        hosts.close();
       }
     };
   }
