@@ -188,8 +188,7 @@ public record AccountsApi(
 
   private void createUser(Call call) {
     String name = call.input().text("name");
-    Optional<Role> role =
-        call.input().optional("role").map(_ -> call.input().choice("role", Role.class));
+    Optional<Role> role = call.input().optionalChoice("role", Role.class);
     if (!accounts.users().create(name, Optional.of(call.input().verbatim("password")))) {
       throw Rejected.conflict("the user " + name + " already exists", "Choose another name.");
     }

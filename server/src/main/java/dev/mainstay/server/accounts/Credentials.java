@@ -100,10 +100,9 @@ public record Credentials(Database database, Users users, Grants grants, Clock c
 
   /** The user of a link. Only the first call finds it. */
   Optional<String> redeemLink(String secret) {
-    return database.first(
+    return database.text(
         "DELETE FROM credentials WHERE digest = ? AND kind = ? AND expires_at > ? RETURNING"
             + " user_name",
-        row -> row.text("user_name"),
         RandomText.digest(secret),
         Kind.LINK,
         clock.instant());

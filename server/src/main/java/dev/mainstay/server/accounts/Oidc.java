@@ -47,12 +47,11 @@ import java.util.function.Supplier;
 /**
  * The authorization code flow of OpenID Connect, with PKCE. The provider is contacted only during a
  * sign-in, so the server starts without it.
+ *
+ * @param network has the trusted CAs and the proxies
  */
-public final class Oidc {
+public record Oidc(Settings settings, Supplier<Network> network) {
   private static final int TIMEOUT_MILLIS = 10_000;
-
-  private final Settings settings;
-  private final Supplier<Network> network;
 
   /**
    * The client, and the claims that it reads.
@@ -92,12 +91,6 @@ public final class Oidc {
 
   /** {@code id} never changes, and {@code name} is for people. */
   record Identity(String id, String subject, String name, List<String> groups) {}
-
-  /** {@code network} has the trusted CAs and the proxies. */
-  public Oidc(Settings settings, Supplier<Network> network) {
-    this.settings = settings;
-    this.network = network;
-  }
 
   /** The page of the provider on which the user signs in. */
   URI authorizationUrl(Attempt attempt, URI callback) {

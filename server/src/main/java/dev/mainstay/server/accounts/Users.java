@@ -106,10 +106,7 @@ public final class Users {
 
   boolean hasPassword(String name, String password) {
     return passwords.matches(
-        password,
-        database
-            .first("SELECT password FROM users WHERE name = ?", row -> row.text("password"), name)
-            .orElse(""));
+        password, database.text("SELECT password FROM users WHERE name = ?", name).orElse(""));
   }
 
   /**
@@ -128,7 +125,7 @@ public final class Users {
         clock.instant(),
         identity);
     return database
-        .first("SELECT name FROM users WHERE oidc_identity = ?", row -> row.text("name"), identity)
+        .text("SELECT name FROM users WHERE oidc_identity = ?", identity)
         .orElseThrow(() ->
             new Rejected(
                 RequestError.SIGN_IN_FAILED,

@@ -11,10 +11,7 @@ import java.util.stream.Stream;
 public record AutopilotStore(Database database) {
   List<Cidr> allowedRanges(String cluster) {
     return database
-        .first(
-            "SELECT allowed_ranges FROM autopilot WHERE cluster = ?",
-            row -> row.document("allowed_ranges", String[].class),
-            cluster)
+        .document("SELECT allowed_ranges FROM autopilot WHERE cluster = ?", String[].class, cluster)
         .stream()
         .flatMap(Stream::of)
         .flatMap(text -> Cidr.parse(text).stream())
@@ -44,9 +41,9 @@ public record AutopilotStore(Database database) {
 
   AutopilotReport report(String cluster) {
     return database
-        .first(
+        .document(
             "SELECT report FROM autopilot WHERE cluster = ? AND report <> ''",
-            row -> row.document("report", AutopilotReport.class),
+            AutopilotReport.class,
             cluster)
         .orElse(AutopilotReport.OFF);
   }

@@ -55,7 +55,7 @@ public final class Clusters {
   }
 
   public List<String> names() {
-    return database.list("SELECT name FROM clusters ORDER BY name", row -> row.text("name"));
+    return database.texts("SELECT name FROM clusters ORDER BY name");
   }
 
   Vault vault() {
@@ -257,9 +257,8 @@ public final class Clusters {
   /** Throws {@link Rejected} if the revision does not exist. */
   public FileSet files(String name, long number) {
     return database
-        .first(
+        .text(
             "SELECT files FROM revisions WHERE cluster = ? AND number = ? AND files <> ''",
-            row -> row.text("files"),
             name,
             number)
         .map(sealed -> Documents.read(vault.unseal(purpose(name, number), sealed), FileSet.class))

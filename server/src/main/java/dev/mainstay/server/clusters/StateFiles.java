@@ -48,11 +48,7 @@ public record StateFiles(Database database, Clusters clusters) {
   /** Empty if the file was never written. */
   String read(String cluster, Name name) {
     return database
-        .first(
-            "SELECT content FROM state_files WHERE cluster = ? AND name = ?",
-            row -> row.text("content"),
-            cluster,
-            name)
+        .text("SELECT content FROM state_files WHERE cluster = ? AND name = ?", cluster, name)
         .map(content ->
             name == Name.AUTOPILOT ? clusters.vault().unseal(purpose(cluster), content) : content)
         .orElse("");

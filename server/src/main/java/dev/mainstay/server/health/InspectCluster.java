@@ -83,8 +83,7 @@ public record InspectCluster(
             listed.map(Backups.Listing::backups).orElse(List.of()),
             List.copyOf(errors));
       } catch (Failure failure) {
-        return new Inspection(
-            now, Optional.empty(), List.of(), List.of(), List.of(workspace.describe(failure)));
+        return Inspection.withoutResults(now, List.of(workspace.describe(failure)));
       }
     }
   }

@@ -21,6 +21,10 @@ public record Inspection(
     List<CertificatesJson.Item> certificates,
     List<Backups.StoredBackup> backups,
     List<String> errors) {
+  static Inspection withoutResults(Instant at, List<String> errors) {
+    return new Inspection(at, Optional.empty(), List.of(), List.of(), errors);
+  }
+
   Inspection including(List<Backups.StoredBackup> more) {
     return new Inspection(
         at,

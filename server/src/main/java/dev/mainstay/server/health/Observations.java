@@ -95,10 +95,7 @@ public record Observations(Database database, Optional<Backups> localBackups) {
 
   /** It has log lines. Use {@link HealthApi#check} for what a user sees. */
   public Optional<Check> check(String cluster) {
-    return database.first(
-        "SELECT document FROM checks WHERE cluster = ?",
-        row -> row.document("document", Check.class),
-        cluster);
+    return database.document("SELECT document FROM checks WHERE cluster = ?", Check.class, cluster);
   }
 
   /** Empty if the last check did not find the add-on local-storage. */
@@ -121,21 +118,13 @@ public record Observations(Database database, Optional<Backups> localBackups) {
         ? stored
         : Optional.of(
             stored
-                .orElseGet(() ->
-                    new Inspection(
-                        own.getFirst().takenAt(),
-                        Optional.empty(),
-                        List.of(),
-                        List.of(),
-                        List.of()))
+                .orElseGet(() -> Inspection.withoutResults(own.getFirst().takenAt(), List.of()))
                 .including(own));
   }
 
   private Optional<Inspection> storedInspection(String cluster) {
-    return database.first(
-        "SELECT document FROM inspections WHERE cluster = ?",
-        row -> row.document("document", Inspection.class),
-        cluster);
+    return database.document(
+        "SELECT document FROM inspections WHERE cluster = ?", Inspection.class, cluster);
   }
 
   Optional<Instant> inspectedAt(String cluster) {

@@ -13,34 +13,26 @@ public record ErrorBody(Cause error) {
       int status, String code, String what, String advice, List<ProblemJson> problems) {}
 
   /** Empty if {@code failure} is a bug, and not something that the user can act on. */
-  static Optional<ErrorBody> of(RuntimeException failure) {
+  static Optional<Cause> causeOf(RuntimeException failure) {
     String what = String.valueOf(failure.getMessage());
     return switch (failure) {
       case Rejected it ->
-          Optional.of(
-              new ErrorBody(
-                  new Cause(it.code().status, it.code().id(), what, it.advice(), List.of())));
+          Optional.of(new Cause(it.code().status, it.code().id(), what, it.advice(), List.of()));
       case Failure it ->
           Optional.of(
-              new ErrorBody(
-                  new Cause(
-                      status(it),
-                      it.code().id(),
-                      what,
-                      it.advice(),
-                      ProblemJson.of(it.problems()))));
+              new Cause(
+                  status(it), it.code().id(), what, it.advice(), ProblemJson.of(it.problems())));
       default -> Optional.empty();
     };
   }
 
-  static ErrorBody internal() {
-    return new ErrorBody(
-        new Cause(
-            500,
-            GeneralError.INTERNAL_ERROR.id(),
-            "the console could not handle the request",
-            "The log of the console has the details.",
-            List.of()));
+  static Cause internalCause() {
+    return new Cause(
+        500,
+        GeneralError.INTERNAL_ERROR.id(),
+        "the console could not handle the request",
+        "The log of the console has the details.",
+        List.of());
   }
 
   private static int status(Failure failure) {

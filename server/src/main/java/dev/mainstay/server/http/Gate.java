@@ -89,7 +89,7 @@ public record Gate(
                 .formatted(
                     route.method(),
                     request.path().rawPath(),
-                    ErrorBody.of(refused).orElseThrow().error().code()));
+                    ErrorBody.causeOf(refused).orElseThrow().code()));
       }
       throw refused;
     }

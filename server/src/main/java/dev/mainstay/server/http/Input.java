@@ -154,6 +154,10 @@ public final class Input {
     return choice(name, text(name), type);
   }
 
+  public <E extends Enum<E>> Optional<E> optionalChoice(String name, Class<E> type) {
+    return optional(name).map(word -> choice(name, word, type));
+  }
+
   public <E extends Enum<E>> List<E> choices(String name, Class<E> type) {
     return list(name).stream().map(word -> choice(name, word, type)).toList();
   }

@@ -179,15 +179,14 @@ public final class Listener implements AutoCloseable {
 
   private Reply failure(ServerRequest request, RuntimeException failed, boolean isApi) {
     String path = request.prologue().uriPath().rawPath();
-    ErrorBody body =
-        ErrorBody.of(failed)
+    ErrorBody.Cause error =
+        ErrorBody.causeOf(failed)
             .orElseGet(() -> {
               log.unexpected("The request for " + path, failed);
-              return ErrorBody.internal();
+              return ErrorBody.internalCause();
             });
-    ErrorBody.Cause error = body.error();
     if (isApi) {
-      return Reply.json(body).withStatus(error.status());
+      return Reply.json(new ErrorBody(error)).withStatus(error.status());
     }
     boolean isPart = Gate.isFromScript(request);
     if (error.code().equals(RequestError.SIGN_IN_REQUIRED.id())

@@ -35,27 +35,18 @@ public final class Routes {
 
   /** Plain text for programs with a token, outside of the API's prefix. */
   public void text(String path, Access access, String summary, Route.Handler<Reply> handler) {
-    all.add(
-        new Route(
-            "GET",
-            path,
-            access,
-            0,
-            Optional.of(new Route.Contract(summary, List.of(), String.class)),
-            handler));
+    get(path, access, new Route.Contract(summary, List.of(), String.class), handler);
   }
 
   /** A {@linkplain Reply.Streamed streamed} file, both in the API and for browsers. */
   public void download(String path, Access access, String summary, Route.Handler<Reply> handler) {
     page(path, access, handler);
-    all.add(
-        new Route(
-            "GET",
-            API + path,
-            access,
-            0,
-            Optional.of(new Route.Contract(summary, List.of(), byte[].class)),
-            handler));
+    get(API + path, access, new Route.Contract(summary, List.of(), byte[].class), handler);
+  }
+
+  private void get(
+      String path, Access access, Route.Contract contract, Route.Handler<Reply> handler) {
+    all.add(new Route("GET", path, access, 0, Optional.of(contract), handler));
   }
 
   /** Begins to declare an operation of the API. {@code path} is without the API's prefix. */

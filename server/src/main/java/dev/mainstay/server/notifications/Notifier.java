@@ -73,7 +73,7 @@ public record Notifier(
 
   /** The ids of the deliveries that are not finished. */
   public List<String> pending() {
-    return database.list("SELECT id FROM deliveries", row -> row.text("id"));
+    return database.texts("SELECT id FROM deliveries");
   }
 
   /** The worker of {@link Job#DELIVER}. */

@@ -81,10 +81,9 @@ public record Webhooks(Database database, Vault vault, AuditLog audit) {
   }
 
   Optional<URI> url(String id) {
-    return database.first(
-        "SELECT url FROM webhooks WHERE id = ?",
-        row -> URI.create(vault.unseal("webhook " + id, row.text("url"))),
-        id);
+    return database
+        .text("SELECT url FROM webhooks WHERE id = ?", id)
+        .map(sealed -> URI.create(vault.unseal("webhook " + id, sealed)));
   }
 
   void setLastResult(String id, String result) {

@@ -225,9 +225,9 @@ public record Runs(Database database, Clusters clusters, AuditLog audit, Clock c
   }
 
   private <T> Optional<T> document(Run run, String column, Class<T> type) {
-    return database.first(
+    return database.document(
         "SELECT " + column + " FROM runs" + ONE + " AND " + column + " <> ''",
-        row -> row.document(column, type),
+        type,
         run.cluster(),
         run.number());
   }

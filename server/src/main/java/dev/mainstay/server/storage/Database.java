@@ -182,6 +182,22 @@ public final class Database implements AutoCloseable {
     return list(sql, mapper, arguments).stream().findFirst();
   }
 
+  /** The text of each row, for a query with one column. */
+  public List<String> texts(String sql, Object... arguments) {
+    return jdbi.withHandle(
+        handle -> bind(handle.createQuery(sql), arguments).mapTo(String.class).list());
+  }
+
+  /** The same for the first row. */
+  public Optional<String> text(String sql, Object... arguments) {
+    return texts(sql, arguments).stream().findFirst();
+  }
+
+  /** The same for a column with JSON. */
+  public <T> Optional<T> document(String sql, Class<T> type, Object... arguments) {
+    return text(sql, arguments).map(json -> Documents.read(json, type));
+  }
+
   /** One entry for each row, by the text in the column {@code key}. */
   public <T> Map<String, T> map(
       String sql, String key, Function<Row, T> mapper, Object... arguments) {
@@ -191,7 +207,7 @@ public final class Database implements AutoCloseable {
 
   /** The value in the table {@code settings}. */
   public Optional<String> setting(String name) {
-    return first("SELECT value FROM settings WHERE name = ?", row -> row.text("value"), name);
+    return text("SELECT value FROM settings WHERE name = ?", name);
   }
 
   public void setSetting(String name, String value) {

@@ -58,9 +58,7 @@ public record TimelineApi(Database database, Runs runs) {
 
   public TimelineEvents list(Call call) {
     Optional<TimelineEvent.Kind> kind =
-        call.input()
-            .optional("kind")
-            .map(_ -> call.input().choice("kind", TimelineEvent.Kind.class));
+        call.input().optionalChoice("kind", TimelineEvent.Kind.class);
     List<TimelineEvent> events =
         events(call.cluster()).reversed().stream()
             .filter(event -> kind.isEmpty() || kind.get() == event.kind())
@@ -70,12 +68,9 @@ public record TimelineApi(Database database, Runs runs) {
 
   public TimelineEntries entries(Call call) {
     Instant checkedAt =
-        database
-            .first(
-                "SELECT checked_at FROM checks WHERE cluster = ?",
-                row -> row.time("checked_at"),
-                call.cluster())
-            .orElse(Instant.EPOCH);
+        Instant.ofEpochMilli(
+            database.number(
+                "SELECT checked_at AS n FROM checks WHERE cluster = ?", call.cluster()));
     return page(
         call,
         FindIncidents.in(events(call.cluster()), checkedAt),

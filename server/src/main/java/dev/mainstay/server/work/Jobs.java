@@ -133,10 +133,8 @@ public final class Jobs implements AutoCloseable {
   public void ensure(Job job, List<String> ids) {
     Set<String> present =
         new HashSet<>(
-            database.list(
-                "SELECT task_instance FROM " + job.lane.table + " WHERE task_name = ?",
-                row -> row.text("task_instance"),
-                job));
+            database.texts(
+                "SELECT task_instance FROM " + job.lane.table + " WHERE task_name = ?", job));
     ids.stream()
         .filter(id -> !present.contains(id))
         .takeWhile(_ -> !Thread.currentThread().isInterrupted())
