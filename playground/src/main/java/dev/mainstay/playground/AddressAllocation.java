@@ -2,10 +2,8 @@ package dev.mainstay.playground;
 
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
-import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
-import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -30,9 +28,8 @@ record AddressAllocation(PlaygroundState state) {
       Files.setPosixFilePermissions(
           state.directory(), PosixFilePermissions.fromString("rwx------"));
     } catch (IOException e) {
-      throw new PlaygroundException(
-          GeneralError.LOCAL_IO,
-          "cannot create " + state.directory() + ": " + FileErrors.reason(e),
+      throw PlaygroundException.ofFile(
+          "cannot create " + state.directory(),
           "Check the permissions and the free disk space.",
           e);
     }

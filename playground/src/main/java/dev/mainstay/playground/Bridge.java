@@ -7,9 +7,8 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -177,18 +176,14 @@ record Bridge(String name, Path owner) {
   }
 
   private String hardwareAddress() {
-    String digits = MachineNames.digest(name, 10);
-    List<String> bytes = new ArrayList<>(List.of("02"));
-    for (int at = 0; at < digits.length(); at += 2) {
-      bytes.add(digits.substring(at, at + 2));
-    }
-    return String.join(":", bytes);
+    byte[] bytes = HexFormat.of().parseHex(MachineNames.digest(name, 10));
+    return "02:" + HexFormat.ofDelimiter(":").formatHex(bytes);
   }
 
   /** The IPv4 networks of this machine's interfaces, without those of {@code besides}. */
   static List<Cidr> networksOfThisMachine(String besides) {
     try {
-      return Collections.list(NetworkInterface.getNetworkInterfaces()).stream()
+      return NetworkInterface.networkInterfaces()
           .filter(each -> !each.getName().equals(besides))
           .flatMap(each -> each.getInterfaceAddresses().stream())
           .filter(each -> each.getAddress() instanceof Inet4Address)

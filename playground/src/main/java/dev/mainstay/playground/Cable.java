@@ -8,7 +8,7 @@ final class Cable {
   private Cable() {}
 
   static boolean exists(String name) {
-    return Files.exists(sysfs(name));
+    return Files.exists(Path.of("/sys/class/net", name));
   }
 
   static void up(String name) {
@@ -23,9 +23,5 @@ final class Cable {
     if (exists(name)) {
       Command.must("ip", "link", "delete", name);
     }
-  }
-
-  private static Path sysfs(String name) {
-    return Path.of("/sys/class/net", name);
   }
 }

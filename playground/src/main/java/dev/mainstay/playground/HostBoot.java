@@ -138,19 +138,12 @@ record HostBoot(PlaygroundState state, Optional<Path> prepared) {
                 process.supervisor().isEmpty()
                     || (port.silence().isEmpty() && letsUsersIn(process)));
     if (!up || process.supervisor().isEmpty()) {
-      throw new PlaygroundException(
-          PlaygroundError.PLAYGROUND_BOOT_FAILED,
-          "%s (%s): %s; the console log ends with:%n%s"
-              .formatted(
-                  host.name(),
-                  host.address(),
-                  up
-                      ? "the host stopped while it was booting"
-                      : "SSH logins are still not possible after %d s: %s"
-                          .formatted(
-                              BOOT.toSeconds(), port.silence().orElse("/run/nologin still exists")),
-                  disk.consoleTail()),
-          "Check the full console log in " + disk.console() + ".");
+      String why =
+          up
+              ? "the host stopped while it was booting"
+              : "SSH logins are still not possible after %d s: %s"
+                  .formatted(BOOT.toSeconds(), port.silence().orElse("/run/nologin still exists"));
+      throw disk.bootFailure("%s (%s): %s".formatted(host.name(), host.address(), why));
     }
   }
 

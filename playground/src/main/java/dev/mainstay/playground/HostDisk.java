@@ -1,6 +1,5 @@
 package dev.mainstay.playground;
 
-import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.storage.FileErrors;
 import java.io.File;
@@ -78,7 +77,7 @@ record HostDisk(Path directory) {
   }
 
   /** The console's last lines. */
-  String consoleTail() {
+  private String consoleTail() {
     try {
       List<String> lines = Files.readAllLines(console(), StandardCharsets.ISO_8859_1);
       return lines.subList(Math.max(0, lines.size() - 15), lines.size()).stream()
@@ -87,6 +86,13 @@ record HostDisk(Path directory) {
     } catch (IOException e) {
       return "    (cannot read the console log: " + FileErrors.reason(e) + ")";
     }
+  }
+
+  PlaygroundException bootFailure(String what) {
+    return new PlaygroundException(
+        PlaygroundError.PLAYGROUND_BOOT_FAILED,
+        "%s; the console log ends with:%n%s".formatted(what, consoleTail()),
+        "Check the full console log in " + console() + ".");
   }
 
   /**
@@ -123,9 +129,8 @@ record HostDisk(Path directory) {
         Files.createFile(ready());
       }
     } catch (IOException e) {
-      throw new PlaygroundException(
-          GeneralError.LOCAL_IO,
-          "cannot create the host's disk in " + directory + ": " + FileErrors.reason(e),
+      throw PlaygroundException.ofFile(
+          "cannot create the host's disk in " + directory,
           "Check the free disk space and the permissions of that directory.",
           e);
     }
@@ -150,14 +155,7 @@ record HostDisk(Path directory) {
   }
 
   private static void copy(Path from, Path to, String use) {
-    Command.must(
-        "sh",
-        "-c",
-        Resources.text("copy-folder.sh"),
-        "copy-folder",
-        from.toString(),
-        to.toString(),
-        use);
+    Command.must(Resources.script("copy-folder", from.toString(), to.toString(), use));
   }
 
   private Path image() {

@@ -20,24 +20,10 @@ import java.util.stream.Collectors;
  * outlive the Java process that starts them. They are identified by process ID, start time and boot
  * ID, never by name.
  */
-final class HostProcess {
+record HostProcess(String playground, NodeName host, String machine, HostDisk disk) {
   private static final Duration BOOT = Duration.ofSeconds(30);
   private static final Duration CABLE = Duration.ofSeconds(5);
   private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-
-  private final String playground;
-  private final NodeName host;
-  private final String machine;
-  private final HostDisk disk;
-  private final ControlGroups groups;
-
-  HostProcess(String playground, NodeName host, String machine, HostDisk disk) {
-    this.playground = playground;
-    this.host = host;
-    this.machine = machine;
-    this.disk = disk;
-    this.groups = ControlGroups.of(machine);
-  }
 
   /** The id of the process that runs systemd-nspawn, or empty where the host has no power. */
   Optional<Long> supervisor() {
@@ -73,11 +59,11 @@ final class HostProcess {
   void start(String bridge, HostOptions options) {
     clear();
     String cable = MachineNames.cable(machine);
-    List<String> command = new ArrayList<>();
-    command.addAll(List.of("setsid", "sh", "-c", Resources.text("join.sh"), "join"));
-    command.add(disk.processRecord().toString());
+    ControlGroups groups = ControlGroups.of(machine);
     int memory = options.memoryMegabytes().orElse(0);
-    command.add(lines(groups.make(memory)));
+    List<String> command = new ArrayList<>(List.of("setsid"));
+    command.addAll(
+        Resources.script("join", disk.processRecord().toString(), lines(groups.make(memory))));
     if (ControlGroups.isOwnedBySystemd()) {
       command.addAll(
           List.of("systemd-run", "--quiet", "--scope", "--collect", "--slice=system.slice"));
@@ -86,8 +72,8 @@ final class HostProcess {
         command.add("--property=MemoryMax=" + memory + "M");
       }
     }
-    command.addAll(List.of("sh", "-c", Resources.text("supervise.sh"), "supervise"));
-    command.addAll(List.of(cable, disk.cut().toString(), lines(groups.directories())));
+    command.addAll(
+        Resources.script("supervise", cable, disk.cut().toString(), lines(groups.directories())));
     command.addAll(nspawn(bridge, options));
     try {
       ProcessBuilder builder = new ProcessBuilder(command);
@@ -108,14 +94,8 @@ final class HostProcess {
           Await.until(
               BOOT, () -> !process.isAlive() || (Cable.exists(cable) && init().isPresent()));
       if (!up || !process.isAlive()) {
-        throw new PlaygroundException(
-            PlaygroundError.PLAYGROUND_BOOT_FAILED,
-            "%s did not start: systemd-nspawn %s; the console log ends with:%n%s"
-                .formatted(
-                    host,
-                    process.isAlive() ? "is stuck" : "exited with status " + process.exitValue(),
-                    disk.consoleTail()),
-            "Check the full console log in " + disk.console() + ".");
+        String how = process.isAlive() ? "is stuck" : "exited with status " + process.exitValue();
+        throw disk.bootFailure(host + " did not start: systemd-nspawn " + how);
       }
     } catch (IOException e) {
       throw new PlaygroundException(
@@ -163,7 +143,7 @@ final class HostProcess {
   }
 
   private void clear() {
-    groups.clear();
+    ControlGroups.of(machine).clear();
     // The kernel takes it away with the host's network, a moment after the last process.
     String cable = MachineNames.cable(machine);
     if (!Await.until(CABLE, () -> !Cable.exists(cable))) {
@@ -183,9 +163,8 @@ final class HostProcess {
                     Message.of(
                         "Run %s first.",
                         mainstay("playground start --name " + playground + " " + host))));
-    List<String> line = new ArrayList<>();
-    line.addAll(List.of("sh", "-c", Resources.text("join.sh"), "join", "-"));
-    line.add(lines(ControlGroups.ofProcess(init)));
+    List<String> line =
+        new ArrayList<>(Resources.script("join", "-", lines(ControlGroups.ofProcess(init))));
     line.addAll(List.of("nsenter", "--target=" + init, "--all", "--no-fork"));
     line.add("--wd=/proc/" + init + "/root/root");
     // A shutdown suspends all processes. nsenter would suspend itself too, and block the reboot.

@@ -1,10 +1,10 @@
 package dev.mainstay.playground;
 
-import dev.mainstay.model.GeneralError;
-import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -32,25 +32,14 @@ public final class MachinePreparation implements AutoCloseable {
     try {
       directory = Files.createTempDirectory(Files.createDirectories(state), ".probe");
     } catch (IOException e) {
-      throw new PlaygroundException(
-          GeneralError.LOCAL_IO,
-          "cannot write to " + state + ": " + FileErrors.reason(e),
-          "Check the permissions and the free disk space.",
-          e);
+      throw PlaygroundException.ofFile(
+          "cannot write to " + state, "Check the permissions and the free disk space.", e);
     }
     try {
-      Captured probe =
-          Command.run(
-              "unshare",
-              "--mount",
-              "--net",
-              "--pid",
-              "--fork",
-              "sh",
-              "-c",
-              Resources.text("probe.sh"),
-              "probe",
-              directory.toString());
+      List<String> command =
+          new ArrayList<>(List.of("unshare", "--mount", "--net", "--pid", "--fork"));
+      command.addAll(Resources.script("probe", directory.toString()));
+      Captured probe = Command.run(command);
       if (probe.exit() != 0) {
         throw new PlaygroundException(
             PlaygroundError.PLAYGROUND_MACHINE_UNSUPPORTED,

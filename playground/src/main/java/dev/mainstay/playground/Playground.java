@@ -5,7 +5,6 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
-import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -409,16 +407,10 @@ public final class Playground {
       items.forEach(item -> futures.add(executor.submit(() -> work.accept(item))));
     }
     for (Future<?> future : futures) {
-      try {
-        future.get();
-      } catch (ExecutionException e) {
-        if (e.getCause() instanceof PlaygroundException failure) {
-          throw failure;
-        }
-        throw new IllegalStateException(e.getCause());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new PlaygroundException(GeneralError.INTERRUPTED, "interrupted", "", e);
+      if (future.state() == Future.State.FAILED) {
+        throw future.exceptionNow() instanceof PlaygroundException failure
+            ? failure
+            : new IllegalStateException(future.exceptionNow());
       }
     }
   }

@@ -1,8 +1,11 @@
 package dev.mainstay.playground;
 
 import dev.mainstay.model.ErrorCode;
+import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Reportable;
+import dev.mainstay.model.storage.FileErrors;
+import java.io.IOException;
 
 /**
  * A playground operation failed. {@link #getMessage()} contains what happened and the advice.
@@ -27,6 +30,12 @@ public sealed class PlaygroundException extends RuntimeException implements Repo
   public PlaygroundException(ErrorCode code, String what, CharSequence advice, Throwable cause) {
     this(code, what, advice);
     initCause(cause);
+  }
+
+  /** A local file could not be used. The reason is appended to {@code what}. */
+  static PlaygroundException ofFile(String what, String advice, IOException cause) {
+    return new PlaygroundException(
+        GeneralError.LOCAL_IO, what + ": " + FileErrors.reason(cause), advice, cause);
   }
 
   @Override

@@ -17,7 +17,7 @@ import java.util.Optional;
  * file contains the stamp of its owner, so a stale lock can be recognized. Kernel file locks are
  * not used, because they do not exclude other threads of the same process.
  */
-final class PlaygroundLock implements AutoCloseable {
+record PlaygroundLock(Path file) implements AutoCloseable {
   /** How long a command waits for another one to release a lock. */
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -26,12 +26,6 @@ final class PlaygroundLock implements AutoCloseable {
 
   /** A marker is there for less than a millisecond, unless its maker was killed right then. */
   private static final Duration MARKER = Duration.ofSeconds(10);
-
-  private final Path file;
-
-  private PlaygroundLock(Path file) {
-    this.file = file;
-  }
 
   /**
    * Takes the lock, waiting at most {@code patience} for another owner.

@@ -7,10 +7,6 @@ import dev.mainstay.model.Cidr;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Role;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -124,24 +120,23 @@ record PlaygroundRecord(Cidr subnet, List<Host> hosts) {
 
   /** The record in {@code file}, or empty where there is none. */
   static Optional<PlaygroundRecord> read(Path file) {
+    return LocalFiles.readIfPresent(file).map(text -> parse(file, text));
+  }
+
+  private static PlaygroundRecord parse(Path file, String text) {
     try {
-      Written written = JSON.readValue(Files.readString(file), Written.class);
-      return Optional.of(
-          new PlaygroundRecord(
-              Cidr.parse(written.subnet()).orElseThrow(),
-              written.hosts().entrySet().stream()
-                  .map(entry ->
-                      new Host(
-                          new NodeName(entry.getKey()),
-                          entry.getValue().role(),
-                          new Address(entry.getValue().address()),
-                          entry.getValue().options(),
-                          entry.getValue().rootFileSystem()))
-                  .toList()));
-    } catch (NoSuchFileException e) {
-      return Optional.empty();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      Written written = JSON.readValue(text, Written.class);
+      return new PlaygroundRecord(
+          Cidr.parse(written.subnet()).orElseThrow(),
+          written.hosts().entrySet().stream()
+              .map(entry ->
+                  new Host(
+                      new NodeName(entry.getKey()),
+                      entry.getValue().role(),
+                      new Address(entry.getValue().address()),
+                      entry.getValue().options(),
+                      entry.getValue().rootFileSystem()))
+              .toList());
     } catch (JacksonException | IllegalArgumentException | NoSuchElementException e) {
       // A playground's directory has its name.
       Path name = Objects.requireNonNull(file.getParent()).getFileName();

@@ -1,6 +1,5 @@
 package dev.mainstay.playground;
 
-import dev.mainstay.model.GeneralError;
 import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -113,8 +112,7 @@ final class Preflight {
         Command.must("systemd-machine-id-setup");
       }
     } catch (IOException e) {
-      throw new PlaygroundException(
-          GeneralError.LOCAL_IO, "cannot read " + file + ": " + FileErrors.reason(e), "", e);
+      throw PlaygroundException.ofFile("cannot read " + file, "", e);
     }
   }
 

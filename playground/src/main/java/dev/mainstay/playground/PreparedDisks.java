@@ -96,12 +96,8 @@ public record PreparedDisks(PlaygroundHome home) {
       }
       temporary.stop(HOST);
       Command.must(
-          "sh",
-          "-c",
-          Resources.text("keep-artifacts.sh"),
-          "keep-artifacts",
-          state.disk(HOST).disk().toString(),
-          directory.toString());
+          Resources.script(
+              "keep-artifacts", state.disk(HOST).disk().toString(), directory.toString()));
       return true;
     } finally {
       temporary.down(PlaygroundProgress.SILENT);

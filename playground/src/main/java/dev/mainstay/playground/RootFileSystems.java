@@ -2,8 +2,6 @@ package dev.mainstay.playground;
 
 import dev.mainstay.bundle.debian.AptSettings;
 import dev.mainstay.bundle.debian.DebianMirror;
-import dev.mainstay.model.GeneralError;
-import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,9 +77,8 @@ record RootFileSystems(Path cache) {
       }
       return target;
     } catch (IOException e) {
-      throw new PlaygroundException(
-          GeneralError.LOCAL_IO,
-          "cannot write to the cache " + cache + ": " + FileErrors.reason(e),
+      throw PlaygroundException.ofFile(
+          "cannot write to the cache " + cache,
           "Check the permissions and the free disk space.",
           e);
     }
@@ -142,17 +139,7 @@ record RootFileSystems(Path cache) {
   private void removeLeftovers() throws IOException {
     List<Path> dead;
     try (Stream<Path> all = Files.list(cache)) {
-      dead =
-          all.filter(path -> path.getFileName().toString().startsWith(LEFTOVER))
-              .filter(path ->
-                  ProcessStamp.parse(
-                          path.getFileName()
-                              .toString()
-                              .substring(LEFTOVER.length())
-                              .replace('_', ' '))
-                      .filter(ProcessStamp::isAlive)
-                      .isEmpty())
-              .toList();
+      dead = all.filter(path -> isLeftover(path.getFileName().toString())).toList();
     }
     for (Path path : dead) {
       Mounts.under(path).reversed().forEach(mount -> Command.run("umount", mount.toString()));
@@ -160,6 +147,13 @@ record RootFileSystems(Path cache) {
         Command.run("rm", "-rf", "--one-file-system", path.toString());
       }
     }
+  }
+
+  private static boolean isLeftover(String name) {
+    return name.startsWith(LEFTOVER)
+        && ProcessStamp.parse(name.substring(LEFTOVER.length()).replace('_', ' '))
+            .filter(ProcessStamp::isAlive)
+            .isEmpty();
   }
 
   private static List<String> command(HostOptions options, Path building, Path customize)

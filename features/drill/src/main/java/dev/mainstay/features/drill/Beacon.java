@@ -84,17 +84,13 @@ final class Beacon implements AutoCloseable {
 
   private void tryBeat(long number) {
     try {
-      beat(number);
+      // a merge makes nothing: one that is under way when the ConfigMap goes does not bring it back
+      send("application/merge-patch+json", "", number, PATIENCE);
     } catch (IOException passing) {
       // an election: the next one may be heard
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  private void beat(long number) throws IOException, InterruptedException {
-    // a merge makes nothing: one that is under way when the ConfigMap goes does not bring it back
-    send("application/merge-patch+json", "", number, PATIENCE);
   }
 
   private void send(String patch, String query, long number, Duration patience)
