@@ -55,6 +55,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -195,13 +196,9 @@ public record Main(Session session) implements SessionCommand.Root {
       command = command.getSubcommands().get(words.get(after));
       after += command == null ? 0 : 1;
     }
-    List<String> ordered = new ArrayList<>();
+    List<String> ordered = new ArrayList<>(words);
     if (after > first) {
-      ordered.addAll(words.subList(first, after));
-      ordered.addAll(words.subList(0, first));
-      ordered.addAll(words.subList(after, words.size()));
-    } else {
-      ordered.addAll(words);
+      Collections.rotate(ordered.subList(0, after), -first);
     }
     return ordered.toArray(String[]::new);
   }

@@ -49,19 +49,18 @@ public final class CertsCommand {
     public Integer call() throws Exception {
       ManagedCluster cluster = options.cluster();
       CertificateList list = new StatusOperation(cluster).certificates();
-      Path file = metrics;
-      if (file != null) {
+      if (metrics != null) {
         String text = CertificateText.metrics(cluster.spec(), list);
-        if (file.toString().equals("-")) {
+        if (metrics.toString().equals("-")) {
           terminal().out().print(text);
         } else {
           try {
             // the collector may read it at any moment
-            WholeFile.write(file, text, "rw-r--r--");
+            WholeFile.write(metrics, text, "rw-r--r--");
           } catch (IOException broken) {
             throw new Failure.Failed(
                 GeneralError.LOCAL_IO,
-                "cannot write " + file + ": " + FileErrors.reason(broken),
+                "cannot write " + metrics + ": " + FileErrors.reason(broken),
                 "Create the directory, or choose another file with `--prometheus`.");
           }
         }
@@ -101,17 +100,16 @@ public final class CertsCommand {
     }
 
     private Optional<Duration> span() {
-      String text = within;
-      if (text == null) {
+      if (within == null) {
         return Optional.empty();
       }
       if (all) {
         throw Usage.conflict("--all", "--within");
       }
-      Optional<Duration> span = GoDuration.parse(text);
+      Optional<Duration> span = GoDuration.parse(within);
       if (span.isEmpty()) {
         throw Usage.error(
-            "--within: \"" + text + "\" is not a duration", "Use a value such as 90d or 720h.");
+            "--within: \"" + within + "\" is not a duration", "Use a value such as 90d or 720h.");
       }
       return span;
     }

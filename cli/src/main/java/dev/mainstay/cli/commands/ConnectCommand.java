@@ -75,13 +75,12 @@ public final class ConnectCommand extends ClusterCommand {
   }
 
   private int port() {
-    Integer given = port;
-    if (given != null && (given < 1 || given > 65_535)) {
+    if (port != null && (port < 1 || port > 65_535)) {
       throw Usage.error(
-          "--port " + given + " is not a valid port",
+          "--port " + port + " is not a valid port",
           "Use a number from 1 to 65535, or omit the option to get a free port.");
     }
-    return given == null ? 0 : given;
+    return port == null ? 0 : port;
   }
 
   /** Prints the endpoint and the changes of its masters, and waits for Ctrl-C. */

@@ -5,6 +5,7 @@ import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.operations.FenceOperation;
 import dev.mainstay.operations.FencingControl;
+import dev.mainstay.operations.json.Json;
 import dev.mainstay.operations.run.ManagedCluster;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -67,11 +68,7 @@ public final class FenceCommand extends ClusterCommand {
   }
 
   private int done(String result, String text) {
-    if (options.mode().json()) {
-      terminal().showJson(Map.of("fencing", result));
-    } else {
-      show(text);
-    }
+    show(options.json() ? Json.text(Map.of("fencing", result)) : text);
     return ExitCode.DONE;
   }
 }

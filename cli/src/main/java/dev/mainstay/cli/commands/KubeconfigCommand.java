@@ -45,8 +45,7 @@ public final class KubeconfigCommand extends ClusterCommand {
   @Override
   public Integer call() throws InterruptedException {
     Optional<SignUser.Wish> wish = user.wish();
-    Path file = target;
-    if (file != null && merging.merge) {
+    if (target != null && merging.merge) {
       throw Usage.error(
           "--out cannot be combined with --merge",
           "To merge into a particular file, pass `--merge --into FILE`.");
@@ -58,7 +57,7 @@ public final class KubeconfigCommand extends ClusterCommand {
     KubeconfigOperation.Issued issued =
         into.isPresent()
             ? merge(operation, into.get())
-            : file == null ? print(operation) : write(operation, file);
+            : target == null ? print(operation) : write(operation, target);
     wish.ifPresent(asked ->
         UserOptions.tell(terminal().err(), issued.credentials(), asked, session().clock()));
     return ExitCode.DONE;

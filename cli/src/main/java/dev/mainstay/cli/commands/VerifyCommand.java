@@ -7,6 +7,7 @@ import dev.mainstay.cli.text.VerifyText;
 import dev.mainstay.cluster.verify.Verification;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.operations.VerifyOperation;
+import dev.mainstay.operations.json.Json;
 import dev.mainstay.operations.json.VerifyJson;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -25,11 +26,7 @@ public final class VerifyCommand extends ClusterCommand {
     StopSignal stop = new StopSignal();
     try (OnInterrupt _ = new OnInterrupt(stop, () -> tell("Stopping."), Duration.ofMinutes(2))) {
       Verification result = operation.run(stop, options.json() ? _ -> {} : terminal()::tell);
-      if (options.json()) {
-        terminal().showJson(VerifyJson.of(result));
-      } else {
-        show(VerifyText.of(result));
-      }
+      show(options.json() ? Json.text(VerifyJson.of(result)) : VerifyText.of(result));
       return result.passed() ? ExitCode.DONE : ExitCode.DEGRADED;
     }
   }

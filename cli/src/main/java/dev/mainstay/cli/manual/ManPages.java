@@ -5,9 +5,8 @@ import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -36,14 +35,7 @@ public record ManPages(String version, Instant date) {
     Instant date = Instant.ofEpochSecond(Long.parseLong(arguments[2]));
     PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream());
     Terminal terminal =
-        new Terminal(
-            nowhere,
-            nowhere,
-            new BufferedReader(
-                new java.io.InputStreamReader(
-                    InputStream.nullInputStream(), StandardCharsets.UTF_8)),
-            false,
-            false);
+        new Terminal(nowhere, nowhere, new BufferedReader(Reader.nullReader()), false, false);
     Session session =
         new Session(terminal, Map.of(), Clock.fixed(date, ZoneOffset.UTC), Path.of("~"));
     new ManPages(arguments[1], date).write(Main.commands(session), Path.of(arguments[0]));

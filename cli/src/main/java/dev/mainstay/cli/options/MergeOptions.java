@@ -43,18 +43,17 @@ public final class MergeOptions {
    * @throws Failure.Usage if the options make no sense
    */
   public Optional<KubeconfigFile> file(Session session) {
-    Path file = into;
     if (!merge) {
-      if (file != null || switchContext || replace) {
+      if (into != null || switchContext || replace) {
         throw Usage.requires(
-            file != null ? "--into" : switchContext ? "--switch" : "--replace", "--merge");
+            into != null ? "--into" : switchContext ? "--switch" : "--replace", "--merge");
       }
       return Optional.empty();
     }
     return Optional.of(
-        file == null
+        into == null
             ? KubeconfigFile.usual(session.environment(), session.home())
-            : KubeconfigFile.named(file, session.environment()));
+            : KubeconfigFile.named(into, session.environment()));
   }
 
   public KubeconfigFile.Manner manner() {

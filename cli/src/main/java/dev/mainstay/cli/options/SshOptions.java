@@ -73,11 +73,10 @@ public final class SshOptions {
   }
 
   private Optional<SshSpec.Jump> jump(Optional<Path> key) {
-    String given = sshJump;
-    if (given == null) {
+    if (sshJump == null) {
       return Optional.empty();
     }
-    Matcher parts = JUMP.matcher(given);
+    Matcher parts = JUMP.matcher(sshJump);
     Optional<String> address =
         parts.matches()
             ? host(
@@ -86,7 +85,7 @@ public final class SshOptions {
             : Optional.empty();
     if (address.isEmpty()) {
       throw Usage.error(
-          "--ssh-jump: \"" + given + "\" is not [USER@]ADDRESS[:PORT]",
+          "--ssh-jump: \"" + sshJump + "\" is not [USER@]ADDRESS[:PORT]",
           "Use a value such as ops@192.0.2.1:22.");
     }
     return Optional.of(

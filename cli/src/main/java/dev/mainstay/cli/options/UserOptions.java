@@ -53,22 +53,20 @@ public final class UserOptions {
    * @throws Failure.Usage if the options make no sense
    */
   public Optional<SignUser.Wish> wish() {
-    String name = user;
-    String span = validity;
-    if (name == null) {
-      if (!groups.isEmpty() || span != null) {
+    if (user == null) {
+      if (!groups.isEmpty() || validity != null) {
         throw Usage.requires(groups.isEmpty() ? "--for" : "--group", "--user");
       }
       return Optional.empty();
     }
-    UserIdentity person = UserIdentity.of(name, groups);
+    UserIdentity person = UserIdentity.of(user, groups);
     Duration wanted =
-        span == null
+        validity == null
             ? USUAL
-            : GoDuration.parse(span)
+            : GoDuration.parse(validity)
                 .orElseThrow(() ->
                     Usage.error(
-                        "--for: \"" + span + "\" is not a duration",
+                        "--for: \"" + validity + "\" is not a duration",
                         "Use a value such as 30m, 8h or 7d."));
     return Optional.of(new SignUser.Wish(person, wanted));
   }

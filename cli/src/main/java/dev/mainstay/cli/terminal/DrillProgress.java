@@ -17,6 +17,7 @@ import java.util.Map;
  */
 public final class DrillProgress implements RunDrill.Listener {
   private static final Duration SILENT = Duration.ofMillis(500);
+  private static final String ROW = "  %-10s %9s %7s  %-10s %s%n";
 
   private final Terminal terminal;
   private final boolean live;
@@ -69,20 +70,10 @@ public final class DrillProgress implements RunDrill.Listener {
       return;
     }
     StringBuilder table = new StringBuilder();
-    table.append(
-        String.format(
-            Locale.ROOT,
-            "  %-10s %9s %7s  %-10s %s%n",
-            "NODE",
-            "REQUESTS",
-            "FAILED",
-            "RESPONDS",
-            "TARGET IN ITS PROXY"));
+    table.append(ROW.formatted("NODE", "REQUESTS", "FAILED", "RESPONDS", "TARGET IN ITS PROXY"));
     for (View view : views) {
       table.append(
-          String.format(
-              Locale.ROOT,
-              "  %-10s %9d %7d  %-10s %s%n",
+          ROW.formatted(
               view.node(),
               view.sent(),
               view.failed(),

@@ -6,10 +6,11 @@ import dev.mainstay.features.drill.DrillReport.Round;
 import dev.mainstay.features.drill.NodeFigures.Moments;
 import dev.mainstay.features.drill.Sample;
 import java.time.Duration;
+import java.util.Formatter;
 import java.util.List;
 import java.util.Locale;
 
-/** The report of a drill as a self-contained HTML page. */
+/** Mutable: the report of a drill as a self-contained HTML page. */
 public final class DrillPage {
   private static final int WIDTH = 900;
   private static final int HEIGHT = 120;
@@ -20,10 +21,18 @@ public final class DrillPage {
   private static final Duration BEFORE = Duration.ofSeconds(2);
   private static final Duration AFTER = Duration.ofSeconds(1);
 
+  private final StringBuilder page = new StringBuilder();
+
+  /** Appends to the page, with a decimal point in every locale. */
+  private final Formatter svg = new Formatter(page, Locale.ROOT);
+
   private DrillPage() {}
 
   public static String of(DrillReport report) {
-    StringBuilder page = new StringBuilder();
+    return new DrillPage().write(report);
+  }
+
+  private String write(DrillReport report) {
     page.append(
         """
         <!doctype html>
@@ -64,9 +73,9 @@ public final class DrillPage {
             + " area is the duration of the fault.</p>\n");
     for (Round round : report.rounds()) {
       page.append("<h2>").append(escaped(round.target().name().value())).append("</h2>\n");
-      table(page, round);
+      table(round);
       page.append("<p>").append(escaped(DrillText.remark(round))).append("</p>\n");
-      round.nodes().forEach(node -> chart(page, node, round));
+      round.nodes().forEach(node -> chart(node, round));
     }
     if (!report.broken().isEmpty()) {
       page.append("<p><strong>The drill stopped early:</strong> ")
@@ -76,7 +85,7 @@ public final class DrillPage {
     return page.append("</body>\n</html>\n").toString();
   }
 
-  private static void table(StringBuilder page, Round round) {
+  private void table(Round round) {
     page.append("<table>\n<tr>");
     DrillText.COLUMNS.forEach(column -> page.append("<th>").append(column).append("</th>"));
     page.append("</tr>\n");
@@ -89,7 +98,7 @@ public final class DrillPage {
     page.append("</table>\n");
   }
 
-  private static void chart(StringBuilder page, NodeReport node, Round round) {
+  private void chart(NodeReport node, Round round) {
     Moments moments = round.moments();
     Duration from = moments.struck().minus(BEFORE);
     Duration until = moments.end().plus(AFTER);
@@ -98,39 +107,26 @@ public final class DrillPage {
         "<figure>\n<svg viewBox=\"0 0 %d %d\" role=\"img\">\n".formatted(WIDTH, HEIGHT + BOTTOM));
     double struck = x(moments.struck(), from, scale);
     double width = Math.max(2, x(moments.healed().orElse(moments.end()), from, scale) - struck);
-    page.append(
-        String.format(
-            Locale.ROOT,
-            "<rect class=\"fault\" x=\"%.1f\" y=\"0\" width=\"%.1f\" height=\"%d\"/>\n",
-            struck,
-            width,
-            HEIGHT));
+    svg.format(
+        "<rect class=\"fault\" x=\"%.1f\" y=\"0\" width=\"%.1f\" height=\"%d\"/>\n",
+        struck, width, HEIGHT);
     for (int millis : List.of(1, 10, 100, 1000, 10_000)) {
       double y = y(millis);
-      page.append(
-          String.format(
-              Locale.ROOT,
-              "<line class=\"axis\" x1=\"%d\" y1=\"%.1f\" x2=\"%d\" y2=\"%.1f\"/>\n",
-              LEFT,
-              y,
-              WIDTH,
-              y));
-      page.append(
-          String.format(
-              Locale.ROOT,
-              "<text x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%s</text>\n",
-              LEFT - 6,
-              Math.max(10, y + 4),
-              millis < 1000 ? millis + " ms" : millis / 1000 + " s"));
+      svg.format(
+          "<line class=\"axis\" x1=\"%d\" y1=\"%.1f\" x2=\"%d\" y2=\"%.1f\"/>\n",
+          LEFT, y, WIDTH, y);
+      svg.format(
+          "<text x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%s</text>\n",
+          LEFT - 6, Math.max(10, y + 4), millis < 1000 ? millis + " ms" : millis / 1000 + " s");
     }
-    label(page, struck, "fault");
+    label(struck, "fault");
     if (!DrillText.isOverAtOnce(round)) {
-      moments.healed().ifPresent(healed -> label(page, x(healed, from, scale), "reverted"));
+      moments.healed().ifPresent(healed -> label(x(healed, from, scale), "reverted"));
     }
-    label(page, x(moments.end(), from, scale), round.recovery().isPresent() ? "healthy" : "end");
+    label(x(moments.end(), from, scale), round.recovery().isPresent() ? "healthy" : "end");
     for (Sample sample : node.samples()) {
       if (sample.at().compareTo(from) >= 0 && sample.at().compareTo(until) <= 0) {
-        mark(page, sample, x(sample.at(), from, scale));
+        mark(sample, x(sample.at(), from, scale));
       }
     }
     page.append("</svg>\n<figcaption>")
@@ -138,32 +134,23 @@ public final class DrillPage {
         .append("</figcaption>\n</figure>\n");
   }
 
-  private static void mark(StringBuilder page, Sample sample, double x) {
+  private void mark(Sample sample, double x) {
     double y = y(sample.took().toNanos() / 1e6);
-    page.append(
-        sample.isWell()
-            ? String.format(
-                Locale.ROOT,
-                "<circle class=\"%s\" cx=\"%.1f\" cy=\"%.1f\" r=\"1.6\"/>\n",
-                sample.kind().name().toLowerCase(Locale.ROOT),
-                x,
-                y)
-            : String.format(
-                Locale.ROOT,
-                "<path class=\"bad\" d=\"M%.1f %.1fl6 6m0 -6l-6 6\"><title>%s</title></path>\n",
-                x - 3,
-                y - 3,
-                escaped(sample.failure())));
+    if (sample.isWell()) {
+      svg.format(
+          "<circle class=\"%s\" cx=\"%.1f\" cy=\"%.1f\" r=\"1.6\"/>\n",
+          sample.kind().name().toLowerCase(Locale.ROOT), x, y);
+    } else {
+      svg.format(
+          "<path class=\"bad\" d=\"M%.1f %.1fl6 6m0 -6l-6 6\"><title>%s</title></path>\n",
+          x - 3, y - 3, escaped(sample.failure()));
+    }
   }
 
-  private static void label(StringBuilder page, double x, String word) {
-    page.append(
-        String.format(
-            Locale.ROOT,
-            "<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%s</text>\n",
-            Math.min(x, WIDTH - 16),
-            HEIGHT + 13,
-            word));
+  private void label(double x, String word) {
+    svg.format(
+        "<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%s</text>\n",
+        Math.min(x, WIDTH - 16), HEIGHT + 13, word);
   }
 
   private static double x(Duration at, Duration from, double scale) {

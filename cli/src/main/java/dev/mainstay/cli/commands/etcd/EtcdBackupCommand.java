@@ -62,19 +62,17 @@ final class EtcdBackupCommand extends ClusterCommand {
     if (file != null && (folder != null || keep != null)) {
       throw Usage.conflict("--out", "--to or --keep");
     }
-    Integer number = keep;
-    if (number != null && number < 1) {
-      throw Usage.error("--keep " + number + " would delete every backup", "Pass 1 or more.");
+    if (keep != null && keep < 1) {
+      throw Usage.error("--keep " + keep + " would delete every backup", "Pass 1 or more.");
     }
     ManagedCluster cluster = options.cluster();
 
-    Path to = folder;
     BackupEtcd.Request request =
         new BackupEtcd.Request(
-            to == null ? cluster.home().etcdBackups() : to,
+            folder == null ? cluster.home().etcdBackups() : folder,
             Optional.ofNullable(file),
             recipients,
-            number == null ? OptionalInt.empty() : OptionalInt.of(number));
+            keep == null ? OptionalInt.empty() : OptionalInt.of(keep));
     long start = System.nanoTime();
     BackupEtcd.Made made = new BackupOperation(cluster).create(request);
     double seconds = Math.round((System.nanoTime() - start) / 1e6) / 1e3;

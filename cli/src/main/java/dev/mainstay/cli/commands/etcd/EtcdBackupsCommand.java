@@ -33,13 +33,12 @@ final class EtcdBackupsCommand extends ClusterCommand {
 
   @Override
   public Integer call() throws Exception {
-    Path in = folder;
-    if (in != null && !Files.isDirectory(in)) {
-      throw Usage.error("--in: " + in + " is not a directory", "Check the path.");
+    if (folder != null && !Files.isDirectory(folder)) {
+      throw Usage.error("--in: " + folder + " is not a directory", "Check the path.");
     }
     ManagedCluster cluster = options.cluster();
 
-    Path here = in == null ? cluster.home().etcdBackups() : in;
+    Path here = folder == null ? cluster.home().etcdBackups() : folder;
     ListBackups.Listed listed = new BackupOperation(cluster).list(here);
     show(options.json() ? Json.text(EtcdJson.of(listed)) : EtcdText.table(listed, here));
     return terminal().exitCodeWithout(listed.unreachable());
