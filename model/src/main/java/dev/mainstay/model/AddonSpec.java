@@ -1,12 +1,10 @@
 package dev.mainstay.model;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,7 +39,7 @@ public record AddonSpec(
 
   public AddonSpec {
     images = List.copyOf(images);
-    ignoreFields = Collections.unmodifiableMap(new TreeMap<>(ignoreFields));
+    ignoreFields = Overrides.sorted(ignoreFields);
   }
 
   /** The paths of the ignored fields of one object. */

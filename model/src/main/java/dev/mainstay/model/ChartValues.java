@@ -1,12 +1,10 @@
 package dev.mainstay.model;
 
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +18,7 @@ public record ChartValues(List<Path> files, String inline, Map<String, SecretSou
   public static final ChartValues NONE = new ChartValues(List.of(), "", Map.of());
 
   public ChartValues {
-    secrets = Collections.unmodifiableMap(new TreeMap<>(secrets));
+    secrets = Overrides.sorted(secrets);
     files = List.copyOf(files);
   }
 

@@ -72,6 +72,6 @@ public final class ClusterFile {
    * without a warning.
    */
   public static Optional<ClusterSpec> decodeStored(String text, Path file, Path home) {
-    return ClusterReader.decodeStored(text, file, home);
+    return ClusterReader.decodeStored(text, file, References.local(file, home));
   }
 }

@@ -108,23 +108,17 @@ public sealed class Failure extends RuntimeException implements Reportable {
 
     /** A failure on one host. */
     public Failed(ErrorCode code, String host, CharSequence what, CharSequence advice) {
-      super(code, host, what, advice, 1, false, List.of());
+      this(code, host, what, advice, false);
     }
 
-    private Failed(Failed original) {
-      super(
-          original.code(),
-          original.host(),
-          ((Failure) original).what,
-          original.remedy(),
-          1,
-          true,
-          List.of());
+    private Failed(
+        ErrorCode code, String host, CharSequence what, CharSequence advice, boolean retryable) {
+      super(code, host, what, advice, 1, retryable, List.of());
     }
 
     /** The same failure of an attempt that has changed nothing, so it is safe to repeat. */
     public Failed asRetryable() {
-      return new Failed(this);
+      return new Failed(code(), host(), super.what, remedy(), true);
     }
   }
 

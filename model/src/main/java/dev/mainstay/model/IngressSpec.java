@@ -80,7 +80,7 @@ public record IngressSpec(
   }
 
   public IngressSpec {
-    nodeSelector = Collections.unmodifiableMap(new TreeMap<>(nodeSelector));
+    nodeSelector = Overrides.sorted(nodeSelector);
   }
 
   /** {@link #NONE} if the cluster does not have the add-on. */

@@ -62,6 +62,18 @@ public record NodeSpec(
     return new NodeSpec(name, role, other, login, marks, pool, settings, replacement);
   }
 
+  public NodeSpec withName(NodeName other) {
+    return new NodeSpec(other, role, address, ssh, marks, pool, settings, replacement);
+  }
+
+  public NodeSpec with(NodeMarks others) {
+    return new NodeSpec(name, role, address, ssh, others, pool, settings, replacement);
+  }
+
+  public NodeSpec with(ReplacementSpec other) {
+    return new NodeSpec(name, role, address, ssh, marks, pool, settings, other);
+  }
+
   /** The same node with other settings of its own. */
   public NodeSpec with(NodeSettings others) {
     return new NodeSpec(name, role, address, ssh, marks, pool, others, replacement);

@@ -174,32 +174,23 @@ public record ApiServerFlags(
             + ".";
     try {
       if (!Files.isRegularFile(file)) {
-        yaml.error(
-            ClusterFileError.REFERENCED_FILE_UNUSABLE,
-            at,
-            file + " does not exist on this machine",
-            advice);
+        unusable(at, file + " does not exist on this machine", advice);
       } else if (Files.size(file) > MOST_BYTES) {
-        yaml.error(
-            ClusterFileError.REFERENCED_FILE_UNUSABLE, at, file + " is larger than 256 KiB", "");
+        unusable(at, file + " is larger than 256 KiB", "");
       } else {
         String content = YamlText.read(file);
         files.put(flag, content);
         refuseFurtherFiles(at, flag, file, content);
       }
     } catch (CharacterCodingException binary) {
-      yaml.error(
-          ClusterFileError.REFERENCED_FILE_UNUSABLE,
-          at,
-          file + " is not UTF-8 text",
-          "Save the file as UTF-8.");
+      unusable(at, file + " is not UTF-8 text", "Save the file as UTF-8.");
     } catch (IOException unreadable) {
-      yaml.error(
-          ClusterFileError.REFERENCED_FILE_UNUSABLE,
-          at,
-          file + " cannot be read: " + FileErrors.reason(unreadable),
-          "");
+      unusable(at, file + " cannot be read: " + FileErrors.reason(unreadable), "");
     }
+  }
+
+  private void unusable(Value at, String what, String advice) {
+    yaml.error(ClusterFileError.REFERENCED_FILE_UNUSABLE, at, what, advice);
   }
 
   /** The apiserver would not start without a file that is named in another one. */

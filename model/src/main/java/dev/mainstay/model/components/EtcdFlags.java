@@ -53,7 +53,7 @@ public record EtcdFlags(YamlFile yaml, ManagedSettings.Values managed) {
     List<String> settable = new ArrayList<>(FLAGS.keySet());
     settable.add(EtcdMetricsUrls.FLAG);
     List<String> known = new ArrayList<>(settable);
-    known.addAll(new TreeSet<>(managed.keys()));
+    known.addAll(new TreeSet<>(managed.byKey().keySet()));
     yaml.entries(
             value,
             known,

@@ -8,7 +8,6 @@ import dev.mainstay.model.yaml.YamlFile.Value;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /**
@@ -23,9 +22,6 @@ public record ManagedSettings(String cluster, NetworkSpec network) {
 
   /** The managed settings of one component, by flag or field. */
   public record Values(Map<String, String> byKey) {
-    Set<String> keys() {
-      return byKey.keySet();
-    }
 
     /** Whether {@code key} is managed. If so, reports an error where {@code value} differs. */
     boolean handle(String key, Value value, YamlFile yaml) {

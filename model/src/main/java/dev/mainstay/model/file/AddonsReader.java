@@ -75,7 +75,7 @@ record AddonsReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, NetworkS
     boolean isAwaited = entries.bool("wait").orElse(true);
     Duration timeout = timeout(entries);
     boolean ignoreDrift = entries.bool("ignoreDrift").orElse(false);
-    Map<String, List<String>> ignoreFields = ignoreFields(entries);
+    Map<String, List<String>> ignoreFields = entries.named("ignoreFields", this::ignoredPaths);
     boolean serverSideApply = entries.bool("serverSideApply").orElse(true);
     return source.map(from ->
         new AddonSpec(
@@ -156,27 +156,19 @@ record AddonsReader(YamlFile yaml, Fields fields, List<NodeSpec> nodes, NetworkS
     };
   }
 
-  private Map<String, List<String>> ignoreFields(Section entries) {
-    Map<String, List<String>> ignored = new HashMap<>();
-    entries
-        .get("ignoreFields")
-        .map(yaml::entries)
-        .orElse(Map.of())
-        .forEach((object, list) -> {
-          List<String> paths =
-              yaml.items(list).stream().flatMap(item -> yaml.text(item).stream()).toList();
-          if (!object.matches("[A-Z]\\w*(/[^/\\s]+)?")
-              || !paths.stream().allMatch(path -> path.matches("(?!metadata$)\\w[^*\\s]*"))) {
-            yaml.error(
-                ClusterFileError.INVALID_VALUE,
-                list,
-                "does not name an object and its fields",
-                "Write the kind and the paths as a plan shows them, for example `Deployment/web:"
-                    + " [spec.replicas]`.");
-          }
-          ignored.put(object, paths);
-        });
-    return ignored;
+  private List<String> ignoredPaths(String object, Value list) {
+    List<String> paths =
+        yaml.items(list).stream().flatMap(item -> yaml.text(item).stream()).toList();
+    if (!object.matches("[A-Z]\\w*(/[^/\\s]+)?")
+        || !paths.stream().allMatch(path -> path.matches("(?!metadata$)\\w[^*\\s]*"))) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          list,
+          "does not name an object and its fields",
+          "Write the kind and the paths as a plan shows them, for example `Deployment/web:"
+              + " [spec.replicas]`.");
+    }
+    return paths;
   }
 
   private Optional<ImageSource> image(Value value) {

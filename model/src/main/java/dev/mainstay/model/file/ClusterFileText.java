@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
@@ -31,11 +32,7 @@ public final class ClusterFileText {
 
   /** The manifests of the network's own, as the text names them: {@code network/1.yaml}. */
   public static List<String> manifestNames(int count) {
-    List<String> names = new ArrayList<>();
-    for (int i = 1; i <= count; i++) {
-      names.add("network/" + i + ".yaml");
-    }
-    return names;
+    return IntStream.rangeClosed(1, count).mapToObj(i -> "network/" + i + ".yaml").toList();
   }
 
   /** The file of a flag of kube-apiserver, as the text names it. */

@@ -5,6 +5,7 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.CertificateSpec;
+import dev.mainstay.model.CertificateSpec.Renewal;
 import dev.mainstay.model.ClusterFile.Decoded;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.ClusterName;
@@ -169,11 +170,6 @@ public final class ClusterReader {
   }
 
   /** Reads a stored configuration, and drops its invalid kubelet and kube-proxy fields. */
-  public static Optional<ClusterSpec> decodeStored(String text, Path file, Path home) {
-    return decodeStored(text, file, References.local(file, home));
-  }
-
-  /** The same with other files and secrets than those of this machine. */
   public static Optional<ClusterSpec> decodeStored(String text, Path file, References references) {
     YamlFile components = new YamlFile(file.toString());
     Source source = new Source(text, file, references, false);
@@ -417,12 +413,8 @@ public final class ClusterReader {
     }
     List<String> names =
         its.items("certSANs").stream().flatMap(item -> alternativeName(item).stream()).toList();
-    boolean isManual = its.text("renewal").filter("manual"::equals).isPresent();
-    return new CertificateSpec(
-        validity,
-        caValidity,
-        names,
-        isManual ? CertificateSpec.Renewal.MANUAL : CertificateSpec.Renewal.AUTOMATIC);
+    Renewal renewal = its.choice("renewal", Renewal.values()).orElse(Renewal.AUTOMATIC);
+    return new CertificateSpec(validity, caValidity, names, renewal);
   }
 
   private Optional<String> alternativeName(Value value) {

@@ -19,11 +19,7 @@ record ContainerdReader(YamlFile yaml, Fields fields) {
       Pattern.compile("(https?|socks5h?)://[^\\s\"'\\\\%$/]+(:[0-9]{1,5})?/?");
 
   ContainerdSettings read(Section parent) {
-    if (!parent.has("containerd")) {
-      return ContainerdSettings.NONE;
-    }
-    Section entries =
-        Section.of(yaml, parent.get("containerd").orElseThrow(), ContainerdKeys.SETTINGS);
+    Section entries = parent.section("containerd", ContainerdKeys.SETTINGS);
     return new ContainerdSettings(
         entries.named("registryMirrors", this::mirrors),
         entries.get("proxy").flatMap(value -> proxy(value, entries.section("proxy"))),

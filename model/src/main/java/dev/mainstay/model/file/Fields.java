@@ -1,6 +1,5 @@
 package dev.mainstay.model.file;
 
-import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.ClusterFileError;
 import dev.mainstay.model.References;
 import dev.mainstay.model.SecretSource;
@@ -72,15 +71,8 @@ record Fields(YamlFile yaml, References references, boolean isOnDisk) {
    * A URL whose scheme matches {@code schemes}. A problem does not quote it, as it may be secret.
    */
   Optional<URI> url(Value value, String schemes, String example) {
-    Optional<String> text = yaml.text(value);
-    if (text.filter(url -> url.matches("\\w+://[^/]*@.*")).isPresent()) {
-      yaml.error(
-          ClusterFileError.CREDENTIALS_IN_URL,
-          value,
-          "the URL must not contain credentials",
-          "For a chart, use the keys `username` and `password` instead.");
-      return Optional.empty();
-    }
+    Optional<String> text =
+        urlText(value, "For a chart, use the keys `username` and `password` instead.");
     Optional<URI> url =
         text.filter(it -> it.matches("(" + schemes + ")://[^#]+")).flatMap(Fields::parseUrl);
     if (text.isPresent() && url.isEmpty()) {
@@ -91,6 +83,16 @@ record Fields(YamlFile yaml, References references, boolean isOnDisk) {
           "Use a URL such as " + example + ".");
     }
     return url;
+  }
+
+  /** The text of a URL; empty, with a problem and {@code advice}, if it contains credentials. */
+  Optional<String> urlText(Value value, String advice) {
+    return yaml.text(
+        value,
+        url -> !url.matches("\\w+://[^/]*@.*"),
+        ClusterFileError.CREDENTIALS_IN_URL,
+        _ -> "the URL must not contain credentials",
+        advice);
   }
 
   /** The items of a list, or else the value itself. */
@@ -132,11 +134,6 @@ record Fields(YamlFile yaml, References references, boolean isOnDisk) {
             _ -> "is not the name of an environment variable",
             "Write the name without $, for example {env: MIRROR_PASSWORD}.")
         .map(references::secretVariable);
-  }
-
-  /** The bucket of a section that has the key {@code s3}. */
-  Optional<BucketSpec> bucket(Section backup) {
-    return new BackupReader(yaml, this).bucket(backup);
   }
 
   /** The keys {@code username} and {@code password} of {@code mapping}. */

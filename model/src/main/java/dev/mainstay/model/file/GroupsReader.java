@@ -67,10 +67,7 @@ final class GroupsReader {
           "the name of a group must end with a letter, and have at most 20 characters",
           "Rename it. Mainstay appends a number for each node.");
     }
-    Section entries =
-        isNumber(value)
-            ? Section.shorthand(yaml, "count", value, NodeKeys.GROUP)
-            : Section.of(yaml, value, NodeKeys.GROUP);
+    Section entries = Section.shorthand(yaml, "count", value, NodeKeys.GROUP);
     if (!entries.has("count")) {
       yaml.error(
           ClusterFileError.MISSING_KEY,

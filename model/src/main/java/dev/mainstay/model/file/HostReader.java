@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.snakeyaml.engine.v2.nodes.MappingNode;
 
 /** Reads the {@code host} key of the cluster, of a pool or of a node. */
 final class HostReader {
@@ -57,10 +56,7 @@ final class HostReader {
   }
 
   HostSpec read(Section parent) {
-    if (!parent.has("host")) {
-      return HostSpec.NONE;
-    }
-    Section entries = Section.of(yaml, parent.get("host").orElseThrow(), HostKeys.SETTINGS);
+    Section entries = parent.section("host", HostKeys.SETTINGS);
     return new HostSpec(
         entries.named("sysctls", this::sysctl),
         entries.items("modules").stream().flatMap(item -> module(item).stream()).toList(),
@@ -120,10 +116,7 @@ final class HostReader {
                       ? "Use `containerd.registries` or `containerd.registryMirrors` instead."
                       : "Choose another path.");
     }
-    Section entries =
-        value.node() instanceof MappingNode
-            ? Section.of(yaml, value, HostKeys.FILE)
-            : Section.shorthand(yaml, "source", value, HostKeys.FILE);
+    Section entries = Section.shorthand(yaml, "source", value, HostKeys.FILE);
     String mode = entries.text("mode").orElse(HostSpec.File.DEFAULT_MODE);
     return new HostSpec.File(
         entries

@@ -22,7 +22,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.snakeyaml.engine.v2.nodes.MappingNode;
 
 /** Declares and reads the keys that only the built-in add-on {@code ingress} has. */
 record IngressKeys(YamlFile yaml, Fields fields) {
@@ -238,10 +237,7 @@ record IngressKeys(YamlFile yaml, Fields fields) {
     }
     Map<String, DomainRules> domains = new LinkedHashMap<>();
     for (Value item : items) {
-      Section entries =
-          item.node() instanceof MappingNode
-              ? Section.of(yaml, item, DOMAIN_KEYS)
-              : Section.shorthand(yaml, "name", item, DOMAIN_KEYS);
+      Section entries = Section.shorthand(yaml, "name", item, DOMAIN_KEYS);
       DomainRules rules =
           new DomainRules(
               entries.bool("redirect").orElse(true),

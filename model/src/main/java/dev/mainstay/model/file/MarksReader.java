@@ -64,18 +64,13 @@ record MarksReader(YamlFile yaml) {
   private void checkLabel(Value at, String key) {
     checkKey(at, key);
     if (key.equals("kubernetes.io/hostname")) {
-      yaml.error(
-          ClusterFileError.INVALID_LABEL_OR_TAINT,
+      invalid(
           at,
           "this label cannot be set, because the kubelet sets it to the node name",
           "Remove the label.");
     }
     if (at.node() instanceof ScalarNode scalar && !isLabelValue(scalar.getValue())) {
-      yaml.error(
-          ClusterFileError.INVALID_LABEL_OR_TAINT,
-          at,
-          "\"" + scalar.getValue() + "\" is not a valid label value",
-          VALUE_ADVICE);
+      invalid(at, "\"" + scalar.getValue() + "\" is not a valid label value", VALUE_ADVICE);
     }
   }
 
@@ -102,8 +97,7 @@ record MarksReader(YamlFile yaml) {
       effect = colon < 0 ? "" : text.get().substring(colon + 1);
     }
     if (!NodeKeys.EFFECTS.contains(effect)) {
-      yaml.error(
-          ClusterFileError.INVALID_LABEL_OR_TAINT,
+      invalid(
           value,
           effect.isEmpty()
               ? "the taint does not specify an effect"
@@ -115,11 +109,7 @@ record MarksReader(YamlFile yaml) {
     }
     checkKey(value, key);
     if (!isLabelValue(its)) {
-      yaml.error(
-          ClusterFileError.INVALID_LABEL_OR_TAINT,
-          value,
-          "\"" + its + "\" is not a valid taint value",
-          VALUE_ADVICE);
+      invalid(value, "\"" + its + "\" is not a valid taint value", VALUE_ADVICE);
     }
     return Optional.of(key + (its.isEmpty() ? "" : "=" + its) + ":" + effect);
   }
@@ -134,12 +124,13 @@ record MarksReader(YamlFile yaml) {
         NAME.matcher(key.substring(slash + 1)).matches()
             && (slash < 0 || PREFIX.matcher(key.substring(0, slash)).matches());
     if (!sound) {
-      yaml.error(
-          ClusterFileError.INVALID_LABEL_OR_TAINT,
-          at,
-          "\"" + key + "\" is not a valid key for a label, annotation or taint",
-          KEY_ADVICE);
+      invalid(
+          at, "\"" + key + "\" is not a valid key for a label, annotation or taint", KEY_ADVICE);
     }
+  }
+
+  private void invalid(Value at, String what, String advice) {
+    yaml.error(ClusterFileError.INVALID_LABEL_OR_TAINT, at, what, advice);
   }
 
   private static boolean isLabelValue(String text) {

@@ -165,17 +165,15 @@ record NetworkReader(
   }
 
   private NetworkSpec.Backend backend(Section its, NetworkSpec.Plugin plugin) {
-    Optional<String> word = its.text("backend");
-    if (word.isPresent() && plugin != NetworkSpec.Plugin.FLANNEL) {
+    Optional<NetworkSpec.Backend> backend = its.choice("backend", NetworkSpec.Backend.values());
+    if (backend.isPresent() && plugin != NetworkSpec.Plugin.FLANNEL) {
       yaml.error(
           ClusterFileError.KEY_NEEDS_FLANNEL,
           its.get("backend").orElseThrow(),
           "this key configures flannel, but the network plugin is " + plugin.word(),
           "Remove the key.");
     }
-    return word.equals(Optional.of(NetworkSpec.Backend.HOST_GW.word()))
-        ? NetworkSpec.Backend.HOST_GW
-        : NetworkSpec.Backend.VXLAN;
+    return backend.orElse(NetworkSpec.Backend.VXLAN);
   }
 
   private boolean policies(Section its, NetworkSpec.Plugin plugin) {

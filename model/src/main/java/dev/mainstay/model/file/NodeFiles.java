@@ -78,7 +78,7 @@ final class NodeFiles {
     List<NodeTuple> reference = new ArrayList<>();
     List<NodeTuple> nodes = new ArrayList<>();
     for (NodeTuple entry : YamlFile.tuples((MappingNode) written.node())) {
-      boolean isOfFile = NodeKeys.FILE.stream().anyMatch(key -> isKey(entry, key.name()));
+      boolean isOfFile = NodeKeys.FILE.stream().anyMatch(key -> YamlFile.hasKey(entry, key.name()));
       (isOfFile ? reference : nodes).add(entry);
     }
     Value read =
@@ -230,18 +230,14 @@ final class NodeFiles {
             new Value(node, ""),
             entries.getValue().stream()
                 .filter(entry -> !isNull(entry.getValueNode()))
-                .filter(entry -> !isKey(entry, omitted))
+                .filter(entry -> !YamlFile.hasKey(entry, omitted))
                 .map(entry ->
-                    isKey(entry, "ssh") && !omitted.equals("ssh")
+                    YamlFile.hasKey(entry, "ssh") && !omitted.equals("ssh")
                         ? new NodeTuple(
                             entry.getKeyNode(), withoutNulls(entry.getValueNode(), "ssh"))
                         : entry)
                 .toList())
         .node();
-  }
-
-  private static boolean isKey(NodeTuple entry, String name) {
-    return entry.getKeyNode() instanceof ScalarNode key && key.getValue().equals(name);
   }
 
   private static Value mapping(Value at, List<NodeTuple> entries) {

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** Reads the nodes of a cluster file with their addresses and SSH settings. */
@@ -133,12 +132,7 @@ final class NodesReader {
 
   private NodeSpec template(NodeName name, Role role, Section entries, SshSpec ssh) {
     sections.put(name, entries);
-    return new NodeSpec(
-        name,
-        role,
-        NodeSpec.withUnknownAddress(name, role, ssh).address(),
-        ssh,
-        new MarksReader(yaml).read(entries));
+    return NodeSpec.withUnknownAddress(name, role, ssh).with(new MarksReader(yaml).read(entries));
   }
 
   private void checkMasterCount(Value masters, int count) {
@@ -300,10 +294,8 @@ final class NodesReader {
 
   private Optional<NodeSpec> node(
       NodeName name, Role role, boolean isSpare, Value value, SshSpec defaults, boolean ipv6) {
-    boolean isMapping = value.node() instanceof MappingNode;
     List<Key<NodeKeys.Member>> keys = isSpare ? NodeKeys.SPARE : NodeKeys.NODE;
-    Section entries =
-        isMapping ? Section.of(yaml, value, keys) : Section.shorthand(yaml, "address", value, keys);
+    Section entries = Section.shorthand(yaml, "address", value, keys);
     sections.put(name, entries);
     SshSpec ssh =
         entries

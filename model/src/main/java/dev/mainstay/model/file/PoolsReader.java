@@ -72,7 +72,7 @@ final class PoolsReader {
               new MarksReader(yaml).read(entries),
               settings(entries),
               entries.bool("replace").orElse(true),
-              ProviderReader.machine(yaml, entries));
+              ProviderReader.machine(entries));
         });
   }
 
@@ -125,15 +125,7 @@ final class PoolsReader {
     }
     Optional<List<String>> names = entries.get("pools").map(_ -> entries.texts("pools"));
     names.orElse(List.of()).forEach(name -> requirePool(name, entries, "pools", pools));
-    return new NodeSpec(
-        spare.name(),
-        spare.role(),
-        spare.address(),
-        spare.ssh(),
-        spare.marks(),
-        spare.pool(),
-        spare.settings(),
-        new ReplacementSpec(Optional.empty(), roles, names));
+    return spare.with(new ReplacementSpec(Optional.empty(), roles, names));
   }
 
   private static void requirePool(

@@ -61,7 +61,7 @@ record ProviderReader(YamlFile yaml, Fields fields) {
               + String.join(", ", Key.names(ProviderKeys.SHARED))
               + ".");
     }
-    MachineSpec machine = machine(yaml, entries);
+    MachineSpec machine = machine(entries);
     if (machine.types().isEmpty() || machine.locations().isEmpty() || machine.image().isEmpty()) {
       yaml.error(
           ClusterFileError.MISSING_KEY,
@@ -85,16 +85,12 @@ record ProviderReader(YamlFile yaml, Fields fields) {
   }
 
   /** The key {@code machine} of the provider or of a pool. */
-  static MachineSpec machine(YamlFile yaml, Section parent) {
-    return parent
-        .get("machine")
-        .map(value -> Section.of(yaml, value, ProviderKeys.MACHINE))
-        .map(entries ->
-            new MachineSpec(
-                oneOrMore(entries, "type"),
-                oneOrMore(entries, "locations"),
-                entries.text("image").orElse("")))
-        .orElse(MachineSpec.NONE);
+  static MachineSpec machine(Section parent) {
+    Section entries = parent.section("machine", ProviderKeys.MACHINE);
+    return new MachineSpec(
+        oneOrMore(entries, "type"),
+        oneOrMore(entries, "locations"),
+        entries.text("image").orElse(""));
   }
 
   private static List<String> oneOrMore(Section entries, String name) {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
 
 /**
  * The entries of one mapping in a cluster file, together with the keys that are declared for it.
@@ -35,9 +36,11 @@ record Section(YamlFile yaml, List<? extends Key<?>> keys, Map<String, Value> en
     return new Section(yaml, keys, Map.of());
   }
 
-  /** Treats {@code value} as the short form of a mapping that sets only the key {@code name}. */
+  /** A mapping, or any other value as the short form of one that sets only {@code name}. */
   static Section shorthand(YamlFile yaml, String name, Value value, List<? extends Key<?>> keys) {
-    return new Section(yaml, keys, Map.of(name, value));
+    return value.node() instanceof MappingNode
+        ? of(yaml, value, keys)
+        : new Section(yaml, keys, Map.of(name, value));
   }
 
   static Optional<String> equivalent(String foreign, List<? extends Key<?>> keys) {
@@ -92,7 +95,11 @@ record Section(YamlFile yaml, List<? extends Key<?>> keys, Map<String, Value> en
 
   /** The nested section; empty if the file omits it. Each call reports its problems again. */
   Section section(String name) {
-    List<Key<?>> nested = key(name).type().keys();
+    return section(name, key(name).type().keys());
+  }
+
+  /** The same for a key whose type does not list its {@code nested} keys. */
+  Section section(String name, List<? extends Key<?>> nested) {
     return get(name).map(value -> of(yaml, value, nested)).orElseGet(() -> empty(yaml, nested));
   }
 

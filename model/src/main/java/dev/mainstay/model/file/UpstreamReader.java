@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.snakeyaml.engine.v2.nodes.MappingNode;
 
 /** Reads {@code upstream}. */
 record UpstreamReader(YamlFile yaml, Fields fields) {
@@ -62,10 +61,7 @@ record UpstreamReader(YamlFile yaml, Fields fields) {
   }
 
   private Optional<Mirror> mirror(String host, Value value) {
-    if (!(value.node() instanceof MappingNode)) {
-      return url(value).map(url -> checked(host, value, new Mirror(url, Optional.empty())));
-    }
-    Section entries = Section.of(yaml, value, DeliveryKeys.MIRROR);
+    Section entries = Section.shorthand(yaml, "url", value, DeliveryKeys.MIRROR);
     Optional<Value> address = entries.required(value, "url", "https://mirror.example.com/PATH");
     Optional<Login> login = fields.login(value, entries, "MIRROR_PASSWORD");
     return address.flatMap(this::url).map(url -> checked(host, value, new Mirror(url, login)));
@@ -89,23 +85,13 @@ record UpstreamReader(YamlFile yaml, Fields fields) {
 
   /** A problem does not quote the text, because it may contain a password. */
   private Optional<URI> url(Value value) {
-    Optional<String> text = yaml.text(value);
-    if (text.isEmpty()) {
-      return Optional.empty();
-    }
+    Optional<String> text =
+        fields.urlText(value, "Use {url: URL, username: NAME, password: {env: VARIABLE}} instead.");
     Optional<URI> url =
         text.map(it -> it.replaceFirst("/+$", ""))
             .filter(it -> it.matches("https?://[^?#]+"))
             .flatMap(Fields::parseUrl);
-    if (text.get().matches("\\w+://[^/]*@.*")) {
-      yaml.error(
-          ClusterFileError.CREDENTIALS_IN_URL,
-          value,
-          "the URL must not contain credentials",
-          "Use {url: URL, username: NAME, password: {env: VARIABLE}} instead.");
-      return Optional.empty();
-    }
-    if (url.isEmpty()) {
+    if (text.isPresent() && url.isEmpty()) {
       yaml.error(
           ClusterFileError.INVALID_URL,
           value,

@@ -139,7 +139,7 @@ public final class VolumeBackupKeys {
             .flatMap(fields::secret);
     return backup
         .required(mapping.get(), "s3", EtcdKeys.S3_EXAMPLE)
-        .flatMap(_ -> fields.bucket(backup))
+        .flatMap(_ -> new BackupReader(fields.yaml(), fields).bucket(backup))
         .flatMap(bucket ->
             password.map(
                 secret -> new VolumeBackupSpec(every, keep, daily, weekly, bucket, secret)));

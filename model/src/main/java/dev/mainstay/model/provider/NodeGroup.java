@@ -59,14 +59,6 @@ public record NodeGroup(NodeSpec template, int count) {
 
   /** A node of this group on the server with that ID, but without its address. */
   public NodeSpec node(NodeName name, String serverId) {
-    return new NodeSpec(
-        name,
-        template.role(),
-        template.address(),
-        template.ssh(),
-        template.marks().overriddenBy(marks(serverId)),
-        template.pool(),
-        template.settings(),
-        template.replacement());
+    return template.withName(name).with(template.marks().overriddenBy(marks(serverId)));
   }
 }

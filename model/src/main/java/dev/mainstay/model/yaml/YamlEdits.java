@@ -67,7 +67,7 @@ public final class YamlEdits {
     return find(text, List.of())
         .filter(_ -> find(text, path).isEmpty())
         .flatMap(top ->
-            switch (child(top, parent).map(NodeTuple::getValueNode).orElse(null)) {
+            switch (YamlFile.child(top, parent).map(NodeTuple::getValueNode).orElse(null)) {
               case null ->
                   Optional.of(
                       addLine(text, end(text, top), parent + ":" + lineBreak(text) + "  " + entry));
@@ -182,7 +182,7 @@ public final class YamlEdits {
     }
     StringJoiner entries = new StringJoiner(", ", "{", "}");
     for (NodeTuple entry : YamlFile.tuples((MappingNode) node)) {
-      boolean isOnPath = !omitted.isEmpty() && hasKey(entry, omitted.getFirst());
+      boolean isOnPath = !omitted.isEmpty() && YamlFile.hasKey(entry, omitted.getFirst());
       if (!isOnPath || omitted.size() > 1) {
         entries.add(
             flow(entry.getKeyNode(), List.of())
@@ -252,7 +252,7 @@ public final class YamlEdits {
   private static Optional<Node> find(String text, List<String> path) {
     Optional<Node> node = new YamlFile("").parse(text).map(Value::node);
     for (String key : path) {
-      node = node.flatMap(parent -> child(parent, key)).map(NodeTuple::getValueNode);
+      node = node.flatMap(parent -> YamlFile.child(parent, key)).map(NodeTuple::getValueNode);
     }
     return node;
   }
@@ -263,18 +263,8 @@ public final class YamlEdits {
         .map(MappingNode.class::cast);
   }
 
-  private static Optional<NodeTuple> child(Node parent, String key) {
-    return parent instanceof MappingNode mapping
-        ? YamlFile.tuples(mapping).stream().filter(entry -> hasKey(entry, key)).findFirst()
-        : Optional.empty();
-  }
-
   /** Empty for an entry that is merged from another mapping. */
   private static Optional<NodeTuple> ownChild(MappingNode parent, String key) {
-    return child(parent, key).filter(parent.getValue()::contains);
-  }
-
-  private static boolean hasKey(NodeTuple entry, String key) {
-    return entry.getKeyNode() instanceof ScalarNode name && name.getValue().equals(key);
+    return YamlFile.child(parent, key).filter(parent.getValue()::contains);
   }
 }

@@ -193,7 +193,7 @@ public final class YamlFile {
    */
   public Map<String, Value> entries(Value value) {
     if (!(value.node() instanceof MappingNode mapping)) {
-      String kind = kind(value.node());
+      String kind = shown(value.node());
       error(
           ClusterFileError.WRONG_VALUE_TYPE,
           value,
@@ -317,13 +317,18 @@ public final class YamlFile {
 
   /** The entry of a mapping that was read before; no problem is told again. */
   public Optional<Value> entry(Value mapping, String name) {
-    return mapping.node() instanceof MappingNode node
-        ? tuples(node).stream()
-            .filter(tuple ->
-                tuple.getKeyNode() instanceof ScalarNode key && key.getValue().equals(name))
-            .findFirst()
-            .map(tuple -> new Value(tuple.getValueNode(), mapping.child(name)))
+    return child(mapping.node(), name)
+        .map(tuple -> new Value(tuple.getValueNode(), mapping.child(name)));
+  }
+
+  static Optional<NodeTuple> child(Node parent, String key) {
+    return parent instanceof MappingNode mapping
+        ? tuples(mapping).stream().filter(entry -> hasKey(entry, key)).findFirst()
         : Optional.empty();
+  }
+
+  public static boolean hasKey(NodeTuple entry, String key) {
+    return entry.getKeyNode() instanceof ScalarNode name && name.getValue().equals(key);
   }
 
   /** The text of a scalar; a problem and empty where it is none. */
@@ -346,7 +351,7 @@ public final class YamlFile {
       }
       return Optional.of(scalar.getValue());
     }
-    error(ClusterFileError.WRONG_VALUE_TYPE, value, "must be text, not " + kind(value.node()), "");
+    error(ClusterFileError.WRONG_VALUE_TYPE, value, "must be text, not " + shown(value.node()), "");
     return Optional.empty();
   }
 
@@ -397,7 +402,7 @@ public final class YamlFile {
       error(
           ClusterFileError.WRONG_VALUE_TYPE,
           value,
-          "must be a list, not " + kind(value.node()),
+          "must be a list, not " + shown(value.node()),
           "");
       return List.of();
     }
@@ -410,12 +415,6 @@ public final class YamlFile {
 
   /** A node as a message shows it: a scalar's text in quotes, else its kind. */
   public static String shown(Node node) {
-    return node instanceof ScalarNode scalar && !scalar.getTag().equals(Tag.NULL)
-        ? "\"" + scalar.getValue() + "\""
-        : kind(node);
-  }
-
-  private static String kind(Node node) {
     return switch (node) {
       case MappingNode mapping -> "a mapping";
       case SequenceNode sequence -> "a list";
