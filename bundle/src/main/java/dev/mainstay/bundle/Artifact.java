@@ -39,35 +39,25 @@ public record Artifact(
 
   public Artifact {
     if (!SHA256.matcher(sha256).matches()) {
-      throw new IllegalArgumentException(
-          "the artifact " + name + " has an invalid SHA-256 digest: " + sha256);
+      throw invalid(name, "has an invalid SHA-256 digest: " + sha256);
     }
     if (file.isEmpty() || file.startsWith("/") || ("/" + file + "/").contains("/../")) {
-      throw new IllegalArgumentException(
-          "the artifact " + name + " has a path outside the bundle: " + file);
+      throw invalid(name, "has a path outside the bundle: " + file);
     }
     if (offset < 0 || size < 0) {
-      throw new IllegalArgumentException(
-          "the artifact "
-              + name
-              + " has an invalid offset ("
-              + offset
-              + ") or size ("
-              + size
-              + ")");
+      throw invalid(name, "has an invalid offset (" + offset + ") or size (" + size + ")");
     }
     if (!destination.isEmpty() && !destination.startsWith("/")) {
-      throw new IllegalArgumentException(
-          "the artifact "
-              + name
-              + " has a destination that is not an absolute path: "
-              + destination);
+      throw invalid(name, "has a destination that is not an absolute path: " + destination);
     }
     if (roles.isEmpty()) {
-      throw new IllegalArgumentException(
-          "the artifact " + name + " is assigned to neither masters nor workers");
+      throw invalid(name, "is assigned to neither masters nor workers");
     }
     roles = Collections.unmodifiableSet(EnumSet.copyOf(roles));
+  }
+
+  private static IllegalArgumentException invalid(String name, String what) {
+    return new IllegalArgumentException("the artifact " + name + " " + what);
   }
 
   /** Whether a file of the bundle is this artifact and nothing else. */

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,8 @@ public record Command(List<String> line, Path directory, Map<String, String> env
 
   /**
    * Runs to the end, and gives each line of its output, errors among them, to {@code reader}. The
-   * program is ended with this thread's interruption.
+   * program is ended with this thread's interruption. {@code reader} runs on one other thread,
+   * which has ended when this method returns.
    */
   public Ended run(Consumer<String> reader) throws IOException, InterruptedException {
     Process process = start();
@@ -55,26 +55,20 @@ public record Command(List<String> line, Path directory, Map<String, String> env
             .start(() -> {
               try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
                 for (String text = lines.readLine(); text != null; text = lines.readLine()) {
-                  synchronized (tail) {
-                    if (tail.size() == TAIL) {
-                      tail.removeFirst();
-                    }
-                    tail.addLast(text);
+                  if (tail.size() == TAIL) {
+                    tail.removeFirst();
                   }
+                  tail.addLast(text);
                   reader.accept(text);
                 }
               } catch (IOException e) {
-                synchronized (tail) {
-                  tail.addLast("(its output cannot be read: " + e.getMessage() + ")");
-                }
+                tail.addLast("(its output cannot be read: " + e.getMessage() + ")");
               }
             });
     try {
       int status = process.waitFor();
       pump.join();
-      synchronized (tail) {
-        return new Ended(status, String.join("\n", tail));
-      }
+      return new Ended(status, String.join("\n", tail));
     } finally {
       end(process);
     }
@@ -82,7 +76,7 @@ public record Command(List<String> line, Path directory, Map<String, String> env
 
   /** Runs to the end and returns its output's lines. */
   public List<String> lines(String advice) throws IOException, InterruptedException {
-    List<String> lines = Collections.synchronizedList(new ArrayList<>());
+    List<String> lines = new ArrayList<>();
     require(run(lines::add), advice);
     return List.copyOf(lines);
   }

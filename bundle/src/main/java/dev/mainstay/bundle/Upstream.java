@@ -11,9 +11,6 @@ import java.util.Optional;
 
 /** Where releases are downloaded from: upstream's own servers, or mirrors of them. */
 public final class Upstream {
-  /** Upstream's own release locations. */
-  public static final Upstream OFFICIAL = new Upstream(UpstreamSpec.DEFAULT, Map.of());
-
   private static final String DEBIAN = "deb.debian.org";
   private static final String DEBIAN_SECURITY = "security.debian.org";
   private static final List<String> REGISTRIES =
@@ -169,15 +166,11 @@ public final class Upstream {
   private Optional<String> basic(String host) {
     return Optional.ofNullable(mirrors.get(host))
         .flatMap(UpstreamSpec.Mirror::login)
-        .map(login -> basic(login, key(host)));
+        .map(login -> basic(login, "upstream.mirrors." + host));
   }
 
   private String basic(UpstreamSpec.Login login, String key) {
     String pair = login.username() + ":" + login.password().reveal(key + ".password", environment);
     return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static String key(String host) {
-    return "upstream.mirrors." + host;
   }
 }

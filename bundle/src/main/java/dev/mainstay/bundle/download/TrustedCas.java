@@ -82,13 +82,15 @@ public final class TrustedCas {
     systemFiles.forEach(file -> all.addAll(inFile(file)));
     SYSTEM_STORES.forEach(type -> all.addAll(inStore(type)));
     String file = environment.getOrDefault("SSL_CERT_FILE", "");
-    if (!file.isEmpty() && !addFound(all, inFile(Path.of(file)))) {
+    List<Certificate> named = file.isEmpty() ? List.of() : inFile(Path.of(file));
+    if (!file.isEmpty() && named.isEmpty()) {
       throw new BundleException(
           BundleError.CA_FILE_INVALID,
           "SSL_CERT_FILE",
           file + " cannot be read or contains no PEM certificate",
           "Set the variable to the path of a PEM file that contains CA certificates, or unset it.");
     }
+    all.addAll(named);
     for (String directory :
         environment.getOrDefault("SSL_CERT_DIR", "").split(File.pathSeparator, -1)) {
       if (!directory.isEmpty()) {
@@ -96,11 +98,6 @@ public final class TrustedCas {
       }
     }
     return all;
-  }
-
-  private static boolean addFound(Set<Certificate> all, List<Certificate> found) {
-    all.addAll(found);
-    return !found.isEmpty();
   }
 
   private static List<Certificate> ofJava() {

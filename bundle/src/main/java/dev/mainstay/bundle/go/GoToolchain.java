@@ -276,23 +276,17 @@ public final class GoToolchain {
               if (PACKAGE_NAME.matcher(text).matches()) {
                 onPackage.run();
               } else {
-                synchronized (errors) {
-                  errors.addLast(text);
-                  if (errors.size() > QUOTED_LINES) {
-                    errors.removeFirst();
-                  }
+                errors.addLast(text);
+                if (errors.size() > QUOTED_LINES) {
+                  errors.removeFirst();
                 }
               }
             });
     if (!ended.isGood()) {
-      String tail;
-      synchronized (errors) {
-        tail = String.join("\n", errors);
-      }
       throw new BundleException(
           BundleError.BUILD_TOOL_FAILED,
           name,
-          "`go build` exited with status " + ended.status() + ":\n" + tail,
+          "`go build` exited with status " + ended.status() + ":\n" + String.join("\n", errors),
           "If modules could not be downloaded, check GOPROXY ("
               + environment.getOrDefault("GOPROXY", "")
               + "), then run the same command again. Compiled packages are cached.");

@@ -63,12 +63,10 @@ public record Registry(Downloads downloads, Upstream upstream) {
       root = json(bytes, source);
     }
     if (!root.path("config").isObject() || !root.path("layers").isArray()) {
-      throw new BundleException(
-          BundleError.UNEXPECTED_SERVER_RESPONSE,
-          source.toString(),
+      throw unexpected(
+          source,
           "the response is not an image manifest: "
-              + root.path("mediaType").asString("no media type"),
-          "Check the mirror.");
+              + root.path("mediaType").asString("no media type"));
     }
     List<JsonNode> descriptors = new ArrayList<>();
     descriptors.add(root.path("config"));
@@ -114,11 +112,7 @@ public record Registry(Downloads downloads, Upstream upstream) {
             base(chart).resolve("blobs/" + SHA256 + digest), Checksum.sha256(digest), what, part);
       }
     }
-    throw new BundleException(
-        BundleError.UNEXPECTED_SERVER_RESPONSE,
-        source.toString(),
-        "the response is not the manifest of a Helm chart",
-        "Check the mirror.");
+    throw unexpected(source, "the response is not the manifest of a Helm chart");
   }
 
   private URI base(ImageName image) {
@@ -151,9 +145,7 @@ public record Registry(Downloads downloads, Upstream upstream) {
 
   private static String platform(JsonNode list, String arch, URI source) {
     for (JsonNode each : list.path("manifests")) {
-      JsonNode platform = each.path("platform");
-      if (platform.path("os").asString("").equals("linux")
-          && platform.path("architecture").asString("").equals(arch)) {
+      if (platform(each.path("platform")).equals("linux/" + arch)) {
         return SHA256 + digest(each, source);
       }
     }
@@ -175,13 +167,14 @@ public record Registry(Downloads downloads, Upstream upstream) {
   private static String digest(JsonNode descriptor, URI source) {
     String digest = descriptor.path("digest").asString("");
     if (!digest.matches(SHA256 + "[0-9a-f]{64}")) {
-      throw new BundleException(
-          BundleError.UNEXPECTED_SERVER_RESPONSE,
-          source.toString(),
-          "the manifest contains an invalid digest: \"" + digest + "\"",
-          "Check the mirror.");
+      throw unexpected(source, "the manifest contains an invalid digest: \"" + digest + "\"");
     }
     return digest.substring(SHA256.length());
+  }
+
+  private static BundleException unexpected(URI source, String what) {
+    return new BundleException(
+        BundleError.UNEXPECTED_SERVER_RESPONSE, source.toString(), what, "Check the mirror.");
   }
 
   private static JsonNode json(byte[] bytes, URI source) {

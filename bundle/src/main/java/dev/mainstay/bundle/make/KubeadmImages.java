@@ -9,8 +9,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,10 +33,9 @@ final class KubeadmImages {
   /** What {@code kubeadm config images list} prints; empty if this machine cannot run it. */
   static Optional<List<Contents.Image>> listedBy(Path kubeadm, Pins pins)
       throws InterruptedException {
-    List<String> lines = Collections.synchronizedList(new ArrayList<>());
     try {
       // With an explicit version kubeadm does not use the network.
-      Command.Ended ended =
+      List<String> lines =
           new Command(
                   List.of(
                       kubeadm.toString(),
@@ -49,12 +46,12 @@ final class KubeadmImages {
                       pins.kubernetes().tag()),
                   kubeadm.resolveSibling("."),
                   Map.of())
-              .run(lines::add);
+              .lines("");
       List<String> references = lines.stream().filter(REFERENCE.asMatchPredicate()).toList();
-      return ended.isGood() && !references.isEmpty()
-          ? Optional.of(Contents.images(pins, references))
-          : Optional.empty();
-    } catch (IOException notExecutable) {
+      return references.isEmpty()
+          ? Optional.empty()
+          : Optional.of(Contents.images(pins, references));
+    } catch (IOException | BundleException cannotRun) {
       return Optional.empty();
     }
   }

@@ -73,19 +73,7 @@ public final class Making {
   void add(Contents.HostBinary binary, String version, String origin) throws IOException {
     Path file = file(binary.file());
     FileModes.set(file, "rwxr-xr-x");
-    add(
-        new Artifact(
-            binary.name(),
-            version,
-            architecture.word(),
-            Digests.of(file),
-            Files.size(file),
-            origin,
-            Kind.BINARY,
-            binary.file(),
-            0,
-            binary.destination() + "/" + binary.name(),
-            binary.roles()));
+    add(binary, version, origin, file, binary.file(), 0);
   }
 
   /**
@@ -94,6 +82,18 @@ public final class Making {
    */
   void add(
       Contents.HostBinary binary, String version, String origin, Path program, Contents.Image image)
+      throws IOException {
+    long offset = OciArchive.find(program, file(image.file()));
+    add(binary, version, origin, program, image.file(), offset);
+  }
+
+  private void add(
+      Contents.HostBinary binary,
+      String version,
+      String origin,
+      Path program,
+      String file,
+      long offset)
       throws IOException {
     add(
         new Artifact(
@@ -104,8 +104,8 @@ public final class Making {
             Files.size(program),
             origin,
             Kind.BINARY,
-            image.file(),
-            OciArchive.find(program, file(image.file())),
+            file,
+            offset,
             binary.destination() + "/" + binary.name(),
             binary.roles()));
   }
