@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -155,15 +156,15 @@ public final class Endpoint implements AutoCloseable {
         Thread.ofVirtual().name("session").start(() -> serve(client));
       } catch (IOException broken) {
         // closed; or no file descriptor is free, and one may be in a moment
-        if (!closed && !pause(Duration.ofMillis(50))) {
-          return;
+        if (!closed) {
+          LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
       }
     }
   }
 
   private void serve(Socket client) {
-    try {
+    try (client) {
       client.setOption(StandardSocketOptions.TCP_NODELAY, true);
       client.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
       Set<NodeSpec> tried = new HashSet<>();
@@ -180,8 +181,6 @@ public final class Endpoint implements AutoCloseable {
       // the client went away while it was served
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-    } finally {
-      closeQuietly(client);
     }
   }
 
@@ -227,14 +226,6 @@ public final class Endpoint implements AutoCloseable {
     }
   }
 
-  private static void closeQuietly(Socket socket) {
-    try {
-      socket.close();
-    } catch (IOException broken) {
-      // nothing is left to be lost
-    }
-  }
-
   // health checks
 
   private void watch(NodeSpec master, Probe probe) {
@@ -266,17 +257,6 @@ public final class Endpoint implements AutoCloseable {
       }
     } catch (InterruptedException ended) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  /** Waits; false if the endpoint was closed meanwhile. */
-  private static boolean pause(Duration time) {
-    try {
-      Thread.sleep(time);
-      return true;
-    } catch (InterruptedException ended) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 

@@ -34,13 +34,14 @@ final class OpenTimeout {
           }
         });
     try {
-      boolean inTime = wait(opened, deadline);
-      // does nothing where it was opened at the last moment: then that connection is used
-      if (!inTime) {
+      try {
+        return opened.get(deadline.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException late) {
+        // does nothing where it was opened at the last moment: then that connection is used
         opened.completeExceptionally(
             new IOException("cannot connect within " + deadline.toMillis() + " ms"));
+        return opened.get();
       }
-      return opened.get();
     } catch (InterruptedException stopped) {
       if (!opened.completeExceptionally(stopped) && opened.state() == Future.State.SUCCESS) {
         opened.resultNow().close();
@@ -52,16 +53,6 @@ final class OpenTimeout {
         case IOException cause -> throw cause;
         case null, default -> throw new IOException(failed.getCause());
       }
-    }
-  }
-
-  private static boolean wait(CompletableFuture<Channel> opened, Duration most)
-      throws InterruptedException, ExecutionException {
-    try {
-      opened.get(most.toNanos(), TimeUnit.NANOSECONDS);
-      return true;
-    } catch (TimeoutException late) {
-      return false;
     }
   }
 }

@@ -12,9 +12,10 @@ import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 
 /** How the control machine connects to the API server of a master. */
 public interface Route {
@@ -72,7 +73,7 @@ public interface Route {
   final class ThroughSsh implements Route {
     private final Hosts hosts;
     private final int port;
-    private final Map<NodeSpec, CompletableFuture<Host>> logins = new ConcurrentHashMap<>();
+    private final Map<NodeSpec, Future<Host>> logins = new ConcurrentHashMap<>();
 
     public ThroughSsh(Hosts hosts, int port) {
       this.hosts = hosts;
@@ -100,7 +101,7 @@ public interface Route {
     }
 
     private Host login(NodeSpec master) throws IOException, InterruptedException {
-      CompletableFuture<Host> login = logins.computeIfAbsent(master, this::begin);
+      Future<Host> login = logins.computeIfAbsent(master, this::begin);
       try {
         return login.get();
       } catch (ExecutionException failed) {
@@ -113,17 +114,9 @@ public interface Route {
       }
     }
 
-    private CompletableFuture<Host> begin(NodeSpec master) {
-      CompletableFuture<Host> login = new CompletableFuture<>();
-      Thread.ofVirtual()
-          .name("login-" + master.name())
-          .start(() -> {
-            try {
-              login.complete(hosts.login(master));
-            } catch (Throwable failed) {
-              login.completeExceptionally(failed);
-            }
-          });
+    private Future<Host> begin(NodeSpec master) {
+      FutureTask<Host> login = new FutureTask<>(() -> hosts.login(master));
+      Thread.ofVirtual().name("login-" + master.name()).start(login);
       return login;
     }
   }

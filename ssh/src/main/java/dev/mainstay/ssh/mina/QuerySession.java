@@ -5,21 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.ResourceText;
 import dev.mainstay.ssh.Host;
 import dev.mainstay.ssh.Output;
 import dev.mainstay.ssh.RemoteCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -61,7 +59,7 @@ final class QuerySession {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,3}");
   private static final Pattern HEADER =
       Pattern.compile("(\\d{1,9}) (scripts|started|output|errors) (\\d{1,9})");
-  private static final String PROGRAM = program();
+  private static final String PROGRAM = ResourceText.of(QuerySession.class, "queries.sh");
   private static final Map<String, String> DIGESTS = new ConcurrentHashMap<>();
 
   /** Mutable: what has arrived for one query. */
@@ -298,15 +296,6 @@ final class QuerySession {
           .formatHex(MessageDigest.getInstance("SHA-256").digest(script.getBytes(UTF_8)), 0, 16);
     } catch (NoSuchAlgorithmException impossible) {
       throw new IllegalStateException(impossible);
-    }
-  }
-
-  private static String program() {
-    try (InputStream in =
-        Objects.requireNonNull(QuerySession.class.getResourceAsStream("queries.sh"))) {
-      return new String(in.readAllBytes(), UTF_8);
-    } catch (IOException broken) {
-      throw new UncheckedIOException(broken);
     }
   }
 }
