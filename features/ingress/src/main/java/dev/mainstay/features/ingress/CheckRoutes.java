@@ -4,6 +4,7 @@ import static dev.mainstay.cluster.api.Fields.text;
 
 import dev.mainstay.cluster.api.ApiRequest;
 import dev.mainstay.cluster.api.ApiResponse;
+import dev.mainstay.cluster.api.Fields;
 import dev.mainstay.cluster.api.KubeClient;
 import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.Problem;
@@ -55,7 +56,7 @@ public record CheckRoutes(KubeClient api, Optional<IngressSpec.Https> https) {
   }
 
   private static boolean isOfTheAddon(JsonNode object) {
-    return RouteClaim.namespace(object).equals("traefik")
+    return Fields.namespace(object).equals("traefik")
         && text(object, "/metadata/annotations/meta.helm.sh~1release-name").equals("ingress");
   }
 
@@ -112,7 +113,7 @@ public record CheckRoutes(KubeClient api, Optional<IngressSpec.Https> https) {
             new ApiRequest(
                 "GET",
                 "/api/v1/namespaces/"
-                    + RouteClaim.namespace(ingress)
+                    + Fields.namespace(ingress)
                     + "/secrets/"
                     + name
                     + "?includeObject=None",

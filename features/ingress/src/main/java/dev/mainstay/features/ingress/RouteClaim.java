@@ -2,6 +2,7 @@ package dev.mainstay.features.ingress;
 
 import static dev.mainstay.cluster.api.Fields.text;
 
+import dev.mainstay.cluster.api.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,11 +36,7 @@ record RouteClaim(
   }
 
   static String shown(String kind, JsonNode object) {
-    return kind + " " + namespace(object) + "/" + text(object, "/metadata/name");
-  }
-
-  static String namespace(JsonNode object) {
-    return text(object, "/metadata/namespace");
+    return kind + " " + Fields.qualifiedName(object);
   }
 
   /** Traefik also serves an Ingress without a class. */
@@ -53,6 +50,7 @@ record RouteClaim(
   }
 
   static List<RouteClaim> ofIngress(JsonNode ingress) {
+    String namespace = Fields.namespace(ingress);
     List<RouteClaim> claims = new ArrayList<>();
     String entryPoints =
         text(ingress, "/metadata/annotations/traefik.ingress.kubernetes.io~1router.entrypoints");
@@ -64,14 +62,14 @@ record RouteClaim(
       }
       String route = shown(INGRESS, ingress);
       if (ingress.at("/spec/rules").isEmpty()) {
-        claims.add(new RouteClaim(route, namespace(ingress), "", Optional.empty(), isSecure));
+        claims.add(new RouteClaim(route, namespace, "", Optional.empty(), isSecure));
       }
       for (JsonNode rule : ingress.at("/spec/rules")) {
         for (JsonNode path : rule.at("/http/paths")) {
           claims.add(
               new RouteClaim(
                   route,
-                  namespace(ingress),
+                  namespace,
                   text(rule, "/host"),
                   Optional.of(trimmed(text(path, "/path"))),
                   isSecure));
@@ -83,12 +81,13 @@ record RouteClaim(
 
   /** The claims of an HTTPRoute or a GRPCRoute on those of {@code gateways} that it attaches to. */
   static List<RouteClaim> ofRoute(String kind, JsonNode route, List<JsonNode> gateways) {
+    String namespace = Fields.namespace(route);
     List<RouteClaim> claims = new ArrayList<>();
     for (JsonNode parent : route.at("/spec/parentRefs")) {
       for (JsonNode gateway : gateways) {
         for (JsonNode listener : gateway.at("/spec/listeners")) {
-          if (refersTo(parent, namespace(route), gateway, listener)
-              && allows(gateway, listener, namespace(route))) {
+          if (refersTo(parent, namespace, gateway, listener)
+              && allows(gateway, listener, namespace)) {
             boolean isSecure = text(listener, "/protocol").equals("HTTPS");
             hosts(route, text(listener, "/hostname"))
                 .forEach(host ->
@@ -96,7 +95,7 @@ record RouteClaim(
                         .forEach(path ->
                             claims.add(
                                 new RouteClaim(
-                                    shown(kind, route), namespace(route), host, path, isSecure))));
+                                    shown(kind, route), namespace, host, path, isSecure))));
           }
         }
       }
@@ -107,8 +106,8 @@ record RouteClaim(
   private static boolean refersTo(
       JsonNode parent, String namespace, JsonNode gateway, JsonNode listener) {
     return parent.path("kind").asString("Gateway").equals("Gateway")
-        && text(parent, "/name").equals(text(gateway, "/metadata/name"))
-        && parent.path("namespace").asString(namespace).equals(namespace(gateway))
+        && text(parent, "/name").equals(Fields.name(gateway))
+        && parent.path("namespace").asString(namespace).equals(Fields.namespace(gateway))
         && List.of("", text(listener, "/name")).contains(text(parent, "/sectionName"))
         && List.of("", text(listener, "/port")).contains(text(parent, "/port"));
   }
@@ -117,7 +116,7 @@ record RouteClaim(
   private static boolean allows(JsonNode gateway, JsonNode listener, String namespace) {
     JsonNode allowed = listener.at("/allowedRoutes/namespaces");
     return allowed.path("from").asString("Same").equals("Same")
-        ? namespace.equals(namespace(gateway))
+        ? namespace.equals(Fields.namespace(gateway))
         : allowed
             .at("/selector/matchExpressions")
             .valueStream()

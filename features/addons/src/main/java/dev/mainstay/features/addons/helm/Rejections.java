@@ -57,44 +57,41 @@ final class Rejections {
   }
 
   /**
-   * Records the result of a dry run. {@code isCertain} is false if the step may get another one.
+   * Records the rejection of a dry run. {@code isCertain} is false if the step may get another one.
    */
   void check(Preview preview, boolean isCertain, boolean mayBeDeletedFirst) {
-    preview
-        .rejection()
-        .ifPresent(response -> {
-          String message = response.message();
-          String why = reason(response, hidden);
-          if (CIRCUMSTANTIAL.matcher(message).find()) {
-            add(preview.id(), why, "", false);
-          } else if (MALFORMED.matcher(message).find()) {
-            add(
-                preview.id(),
-                why,
-                TOLERATED_BY_CLIENTS.matcher(message).find()
-                    ? "Correct the field, or set `serverSideApply: false` for the add-on."
-                    : "Correct the field.",
-                isCertain);
-          } else if (preview.live().isPresent() && IMMUTABLE.matcher(message).find()) {
-            add(
-                preview.id(),
-                why,
-                KeptObjects.includes(preview.declared())
-                    ? "Restore the previous value of the field, or give the object a new name."
-                    : "To change an immutable field, give the object a new name, or delete it with"
-                        + " kubectl first.",
-                isCertain && !mayBeDeletedFirst);
-          } else if (preview.live().isEmpty() || response.status() != 422) {
-            add(preview.id(), why, "Correct the object.", isCertain && response.status() == 422);
-          } else {
-            add(
-                preview.id(),
-                why,
-                "Correct the object. If the field is only in the live object, for example as a"
-                    + " default, first make this change with `kubectl edit`.",
-                isCertain && preview.applier().isServerSide() && preview.dropped().isEmpty());
-          }
-        });
+    ApiResponse response = preview.rejection().orElseThrow();
+    String message = response.message();
+    String why = reason(response, hidden);
+    if (CIRCUMSTANTIAL.matcher(message).find()) {
+      add(preview.id(), why, "", false);
+    } else if (MALFORMED.matcher(message).find()) {
+      add(
+          preview.id(),
+          why,
+          TOLERATED_BY_CLIENTS.matcher(message).find()
+              ? "Correct the field, or set `serverSideApply: false` for the add-on."
+              : "Correct the field.",
+          isCertain);
+    } else if (preview.live().isPresent() && IMMUTABLE.matcher(message).find()) {
+      add(
+          preview.id(),
+          why,
+          KeptObjects.includes(preview.declared())
+              ? "Restore the previous value of the field, or give the object a new name."
+              : "To change an immutable field, give the object a new name, or delete it with"
+                  + " kubectl first.",
+          isCertain && !mayBeDeletedFirst);
+    } else if (preview.live().isEmpty() || response.status() != 422) {
+      add(preview.id(), why, "Correct the object.", isCertain && response.status() == 422);
+    } else {
+      add(
+          preview.id(),
+          why,
+          "Correct the object. If the field is only in the live object, for example as a"
+              + " default, first make this change with `kubectl edit`.",
+          isCertain && preview.applier().isServerSide() && preview.dropped().isEmpty());
+    }
   }
 
   /** The API server's error, without secrets and without whole objects. */
