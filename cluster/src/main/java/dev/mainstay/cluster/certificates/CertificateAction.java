@@ -128,12 +128,13 @@ public sealed interface CertificateAction extends RunnableAction {
   /** Runs the action outside an apply. */
   default boolean run(ClusterSpec spec, RemoteScripts remote, Progress progress)
       throws InterruptedException {
-    return switch (this) {
+    switch (this) {
       case RenewCertificates renewal -> new RenewMaster(spec, remote).renew(renewal, progress);
       case IssueRecoveryTokens issue -> new RecoveryTokens(spec, remote).issue(issue);
       case Restart restart -> new RenewMaster(spec, remote).restart(restart, progress);
       case Repair repair -> new RepairCertificates(spec, remote).repair(repair);
       case RenewKubelet renewal -> new KubeletRenewal(spec, remote).renew(renewal, progress);
-    };
+    }
+    return true;
   }
 }

@@ -19,8 +19,7 @@ import java.util.List;
 record KubeletRenewal(ClusterSpec spec, RemoteScripts remote) {
   private static final Duration DEADLINE = Duration.ofMinutes(12);
 
-  boolean renew(CertificateAction.RenewKubelet action, Progress progress)
-      throws InterruptedException {
+  void renew(CertificateAction.RenewKubelet action, Progress progress) throws InterruptedException {
     NodeSpec node = action.node();
     Secret pair = Secret.of("");
     if (action.overdue().contains(KubeletCertificate.CLIENT)) {
@@ -43,7 +42,6 @@ record KubeletRenewal(ClusterSpec spec, RemoteScripts remote) {
         pair,
         action.overdue().stream().map(KubeletCertificate::word).toList(),
         DEADLINE);
-    return true;
   }
 
   private Secret sign(NodeSpec node, NodeSpec signer) throws InterruptedException {

@@ -57,7 +57,7 @@ public record RecoveryTokens(ClusterSpec spec, RemoteScripts remote) {
             new CertificateAction.IssueRecoveryTokens(machineIds)));
   }
 
-  boolean issue(CertificateAction.IssueRecoveryTokens action) throws InterruptedException {
+  void issue(CertificateAction.IssueRecoveryTokens action) throws InterruptedException {
     List<NodeSpec> workers = List.copyOf(action.machineIds().keySet());
     List<String> tokens =
         derive(
@@ -67,7 +67,6 @@ public record RecoveryTokens(ClusterSpec spec, RemoteScripts remote) {
     FanOut.map(
         IntStream.range(0, workers.size()).boxed().toList(),
         index -> store(workers.get(index), Secret.of(tokens.get(index) + "\n")));
-    return true;
   }
 
   /** The tokens, in the order of {@code workers}, from the first master that can derive them. */

@@ -29,7 +29,7 @@ record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
   private static final Duration SHORT = Duration.ofSeconds(30);
   private static final Duration RENEWING = Duration.ofMinutes(12);
 
-  boolean renew(CertificateAction.RenewCertificates action, Progress progress)
+  void renew(CertificateAction.RenewCertificates action, Progress progress)
       throws InterruptedException {
     NodeSpec master = action.node();
     awaitOthers(master, action.gate(), progress);
@@ -41,14 +41,13 @@ record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
         Secret.of(KubeadmConfig.ofCluster(spec, master)),
         arguments(action),
         RENEWING);
-    return true;
   }
 
   /**
    * A master that still serves or votes restarts only while enough others do. Any other one has
    * nothing to wait for, and the others may need it.
    */
-  boolean restart(CertificateAction.Restart action, Progress progress) throws InterruptedException {
+  void restart(CertificateAction.Restart action, Progress progress) throws InterruptedException {
     int quorum = Quorum.of(action.members());
     int needed = action.members() <= 2 ? 0 : action.components().contains("etcd") ? quorum : 1;
     int healthy =
@@ -71,7 +70,6 @@ record RenewMaster(ClusterSpec spec, RemoteScripts remote) {
     arguments.addAll(action.components());
     remote.run(
         action.node(), "restarting the control plane", "certificates/restart", arguments, RENEWING);
-    return true;
   }
 
   /** An etcd member that has lost its certificates still votes over its open connections. */

@@ -15,7 +15,7 @@ import java.util.Map;
 record RepairCertificates(ClusterSpec spec, RemoteScripts remote) {
   private static final Duration DEADLINE = Duration.ofMinutes(12);
 
-  boolean repair(CertificateAction.Repair repair) throws InterruptedException {
+  void repair(CertificateAction.Repair repair) throws InterruptedException {
     NodeSpec node = repair.node();
     StringBuilder files = new StringBuilder();
     if (!repair.stale().isEmpty()) {
@@ -53,6 +53,5 @@ record RepairCertificates(ClusterSpec spec, RemoteScripts remote) {
         Secret.of(files.toString()),
         arguments,
         DEADLINE);
-    return true;
   }
 }

@@ -31,7 +31,7 @@ record CreateMaster(
   private static final Duration KUBEADM = Duration.ofMinutes(20);
   private static final Duration FINISHING = Duration.ofMinutes(15);
 
-  boolean initialise(NodeSpec node, Optional<Rebuild> rebuild) throws InterruptedException {
+  void initialise(NodeSpec node, Optional<Rebuild> rebuild) throws InterruptedException {
     StringBuilder files =
         new StringBuilder(
             new HostFile(
@@ -68,7 +68,6 @@ record CreateMaster(
         Secret.of(files.toString()),
         arguments,
         KUBEADM);
-    return true;
   }
 
   /**

@@ -37,13 +37,12 @@ public sealed interface JoinAction extends RunnableAction {
             context.spec(), context.traits(), context.remote(), context.controlPlane());
     JoinNode join =
         new JoinNode(context.spec(), context.traits(), context.remote(), context.controlPlane());
-    return switch (this) {
+    switch (this) {
       case CleanUp(NodeSpec node) -> join.cleanUp(node, context.facts().stageSeen(node.name()));
       case Initialise(NodeSpec node, Optional<Rebuild> rebuild) -> master.initialise(node, rebuild);
       case FinishMaster(NodeSpec node) -> {
         master.finish(node, ProxyTimeouts.forNode(context.facts(), node));
         master.startFirstController(node, context.facts());
-        yield true;
       }
       case JoinMaster(NodeSpec node, Optional<NodeSpec> overlapped) -> {
         JoinTurns turns = context.shared(JoinTurns.class, JoinTurns::new);
@@ -52,13 +51,14 @@ public sealed interface JoinAction extends RunnableAction {
           if (overlapped.isPresent()) {
             turns.await(overlapped.get(), context, progress);
           }
-          joined = join.joinMaster(node, progress);
+          join.joinMaster(node, progress);
+          joined = true;
         } finally {
           turns.finished(node, joined);
         }
-        yield true;
       }
       case JoinWorker(NodeSpec node) -> join.joinWorker(node);
-    };
+    }
+    return true;
   }
 }

@@ -31,14 +31,13 @@ record JoinNode(
   private static final Duration CLEANING = Duration.ofMinutes(13);
   static final Duration KUBEADM = Duration.ofMinutes(20);
 
-  boolean joinMaster(NodeSpec node, Progress progress) throws InterruptedException {
+  void joinMaster(NodeSpec node, Progress progress) throws InterruptedException {
     controlPlane.awaitSettledMembers(progress);
     progress.at("running kubeadm join");
     join(node);
-    return true;
   }
 
-  boolean joinWorker(NodeSpec node) throws InterruptedException {
+  void joinWorker(NodeSpec node) throws InterruptedException {
     join(node);
     remote.run(
         node,
@@ -46,7 +45,6 @@ record JoinNode(
         "nodes/join/joined-worker",
         List.of(node.address().value()),
         SHORT);
-    return true;
   }
 
   private void join(NodeSpec node) throws InterruptedException {
@@ -100,10 +98,9 @@ record JoinNode(
     return Secret.of(lines.toString());
   }
 
-  boolean cleanUp(NodeSpec node, Stage seen) throws InterruptedException {
+  void cleanUp(NodeSpec node, Stage seen) throws InterruptedException {
     controlPlane.forget(node);
     remote.run(
         node, "running kubeadm reset", "steps/kubeadm-reset", List.of(seen.word()), CLEANING);
-    return true;
   }
 }

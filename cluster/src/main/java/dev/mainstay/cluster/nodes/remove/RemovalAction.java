@@ -107,15 +107,11 @@ public sealed interface RemovalAction extends RunnableAction {
   default boolean run(StepContext context, Progress progress) throws InterruptedException {
     RemoveNode steps =
         new RemoveNode(context.spec(), context.remote(), context.controlPlane(), context.observe());
-    return switch (this) {
-      case Drain drain -> {
-        DrainNode.of(context).beforeRemoval(drain.node(), drain.patience(), progress);
-        yield true;
-      }
-      case DrainServer drain -> {
-        DrainNode.of(context).beforeDeletion(drain.node(), drain.timeout(), progress);
-        yield true;
-      }
+    switch (this) {
+      case Drain drain ->
+          DrainNode.of(context).beforeRemoval(drain.node(), drain.patience(), progress);
+      case DrainServer drain ->
+          DrainNode.of(context).beforeDeletion(drain.node(), drain.timeout(), progress);
       case RetireMaster retirement -> steps.retire(retirement, progress);
       case RemoveMember removal -> steps.removeMember(removal, progress);
       case SuspendFencing(NodeSpec node) -> steps.suspendFencing(node);
@@ -123,9 +119,10 @@ public sealed interface RemovalAction extends RunnableAction {
       case ReturnNode node -> steps.putBack(node, DrainNode.of(context));
       case ResetMaster(Reset reset, NodeSpec heir) -> {
         new HandOverBackups(context.remote(), reset.node(), heir).run(progress);
-        yield ResetCluster.reset(context.remote(), reset);
+        ResetCluster.reset(context.remote(), reset);
       }
       case Reset reset -> ResetCluster.reset(context.remote(), reset);
-    };
+    }
+    return true;
   }
 }

@@ -42,7 +42,7 @@ record RemoveNode(
    *
    * @throws Failure.Refused with the arithmetic, if they are not within a minute
    */
-  public boolean retire(RemovalAction.RetireMaster retirement, Progress progress)
+  public void retire(RemovalAction.RetireMaster retirement, Progress progress)
       throws InterruptedException {
     onceOthersAreAMajority(retirement.node(), retirement.memberIds(), progress);
     progress.at("stopping the API server gracefully");
@@ -56,7 +56,6 @@ record RemoveNode(
                 .content()),
         List.of(),
         RETIRING);
-    return true;
   }
 
   /**
@@ -64,11 +63,11 @@ record RemoveNode(
    *
    * @throws Failure.Refused with the arithmetic, if they are not within a minute
    */
-  public boolean removeMember(RemovalAction.RemoveMember removal, Progress progress)
+  public void removeMember(RemovalAction.RemoveMember removal, Progress progress)
       throws InterruptedException {
     controlPlane.connectPeers(Set.of(spec.dnsName(removal.node()).value()));
     AtomicReference<@Nullable Failure> last = new AtomicReference<>();
-    return Wait.upTo(GATE)
+    Wait.upTo(GATE)
         .every(PAUSE)
         .reporting(progress::at)
         .<Boolean>until(() -> {
@@ -135,24 +134,22 @@ record RemoveNode(
         .orElse("");
   }
 
-  boolean suspendFencing(NodeSpec node) throws InterruptedException {
+  void suspendFencing(NodeSpec node) throws InterruptedException {
     new FencingGuard(remote, controlPlane.readyMaster(), spec.kubernetesName(node))
         .forbid(RETIRING);
-    return true;
   }
 
-  public boolean deleteNode(NodeSpec node) throws InterruptedException {
+  public void deleteNode(NodeSpec node) throws InterruptedException {
     remote.run(
         controlPlane.readyMaster(),
         "deleting the Node object of " + node.name(),
         "steps/delete-nodes",
         List.of(spec.kubernetesName(node).value()),
         DELETING);
-    return true;
   }
 
   /** Undoes a drain and a retirement. */
-  public boolean putBack(RemovalAction.ReturnNode comeback, DrainNode drains)
+  public void putBack(RemovalAction.ReturnNode comeback, DrainNode drains)
       throws InterruptedException {
     NodeSpec node = comeback.node();
     if (comeback.retired()) {
@@ -160,6 +157,5 @@ record RemoveNode(
           node, "starting the static pods", "nodes/remove/return-master", List.of(), RETIRING);
     }
     drains.undrain(node);
-    return true;
   }
 }

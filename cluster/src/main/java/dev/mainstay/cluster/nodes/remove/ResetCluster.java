@@ -164,12 +164,13 @@ public record ResetCluster(Hosts hosts, Clock clock) {
       if (!(step.action() instanceof RemovalAction.Reset host)) {
         throw new IllegalArgumentException(step.id());
       }
-      return reset(remote, host);
+      reset(remote, host);
+      return true;
     };
   }
 
   /** Gives one host back. */
-  public static boolean reset(RemoteScripts remote, RemovalAction.Reset host)
+  public static void reset(RemoteScripts remote, RemovalAction.Reset host)
       throws InterruptedException {
     remote.feed(
         host.node(),
@@ -178,6 +179,5 @@ public record ResetCluster(Hosts hosts, Clock clock) {
         new Secret(HostFile.hosts(host.hostsText()).bytes()),
         List.of(host.clusterId().isEmpty() ? "-" : host.clusterId(), host.hostsBefore()),
         DEADLINE);
-    return true;
   }
 }
