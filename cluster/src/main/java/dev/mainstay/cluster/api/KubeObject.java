@@ -67,13 +67,10 @@ public record KubeObject(ObjectId id, JsonNode tree, String text) {
     ObjectNode data =
         copy.path("data") instanceof ObjectNode present ? present : copy.putObject("data");
     copy.remove("stringData")
-        .properties()
-        .forEach(entry ->
-            data.put(
-                entry.getKey(),
-                Base64.getEncoder()
-                    .encodeToString(
-                        entry.getValue().asString("").getBytes(StandardCharsets.UTF_8))));
+        .forEachEntry((key, value) -> {
+          byte[] bytes = value.asString("").getBytes(StandardCharsets.UTF_8);
+          data.put(key, Base64.getEncoder().encodeToString(bytes));
+        });
     return copy;
   }
 

@@ -1,22 +1,19 @@
 package dev.mainstay.cluster.certificates;
 
-/** The kubelet certificates that Mainstay renews when the kubelet does not. */
-public enum KubeletCertificate {
-  /** By which it speaks to the API; kubelet renews it itself as long as it and the API work. */
-  CLIENT("client", HostCertificates.KUBELET_CLIENT),
-  /** What its own port serves; signed by kubelet itself, for a year, and never renewed by it. */
-  SERVER("server", HostCertificates.KUBELET_SERVER);
+import dev.mainstay.model.Worded;
 
-  private final String word;
+/** The kubelet certificates that Mainstay renews when the kubelet does not. */
+public enum KubeletCertificate implements Worded {
+  /** By which it speaks to the API; kubelet renews it itself as long as it and the API work. */
+  CLIENT(HostCertificates.KUBELET_CLIENT),
+  /** What its own port serves; signed by kubelet itself, for a year, and never renewed by it. */
+  SERVER(HostCertificates.KUBELET_SERVER);
+
   private final String file;
 
-  KubeletCertificate(String word, String file) {
-    this.word = word;
-    this.file = file;
-  }
+  KubeletCertificate(String file) {
 
-  String word() {
-    return word;
+    this.file = file;
   }
 
   String file() {

@@ -54,8 +54,8 @@ public record NodeRuntime(
         EncryptionState.parse(node.lines(), manifests.getOrDefault("kube-apiserver", "")),
         Permissions.parse(node),
         node.has("policy-rules"),
-        Preparation.parse(report.lines()),
+        Preparation.parse(report),
         NodeSetup.parse(node),
-        TunnelState.parse(report.lines()));
+        TunnelState.parse(report));
   }
 }

@@ -1,7 +1,6 @@
 package dev.mainstay.cluster.facts;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -26,13 +25,13 @@ public record Preparation(
   }
 
   /** Reads the output of {@code observe.sh}, which is given by key. */
-  static Preparation parse(Map<String, List<String>> lines) {
+  static Preparation parse(HostReport report) {
     return new Preparation(
-        Set.copyOf(lines.getOrDefault("prepared-file", List.of())),
-        String.join("", lines.getOrDefault("prepared-script", List.of())),
-        lines.getOrDefault("changed-sysctl", List.of()),
-        lines.getOrDefault("unloaded-module", List.of()),
-        lines.containsKey("preparation-unfinished"));
+        Set.copyOf(report.all("prepared-file")),
+        String.join("", report.all("prepared-script")),
+        report.all("changed-sysctl"),
+        report.all("unloaded-module"),
+        report.has("preparation-unfinished"));
   }
 
   /** Whether the host has nothing that a reset must undo. */

@@ -2,8 +2,6 @@ package dev.mainstay.cluster.facts;
 
 import dev.mainstay.model.Worded;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -55,28 +53,26 @@ public record TunnelState(
   /**
    * Reads the output of {@code report_wireguard}. A host treats an unknown mode as the strictest.
    */
-  public static TunnelState parse(Map<String, List<String>> lines) {
+  public static TunnelState parse(HostReport report) {
     return new TunnelState(
-        first(lines, "wireguard-mode")
+        report
+            .first("wireguard-mode")
             .map(word ->
                 Stream.of(Mode.STANDBY, Mode.SEND)
                     .filter(mode -> mode.word().equals(word))
                     .findFirst()
                     .orElse(Mode.REQUIRE))
             .orElse(Mode.ABSENT),
-        first(lines, "wireguard-key").orElse(""),
-        lines.getOrDefault("flannel-address", List.of()),
-        first(lines, "wireguard-generation")
+        report.one("wireguard-key"),
+        report.all("flannel-address"),
+        report
+            .first("wireguard-generation")
             .filter(text -> text.matches("[0-9]{1,18}"))
             .map(Long::valueOf)
             .orElse(0L),
-        first(lines, "wireguard-entry").orElse(""),
-        lines.containsKey("wireguard-down"),
-        Set.copyOf(lines.getOrDefault("wireguard-silent", List.of())));
-  }
-
-  private static Optional<String> first(Map<String, List<String>> lines, String key) {
-    return lines.getOrDefault(key, List.of()).stream().findFirst();
+        report.one("wireguard-entry"),
+        report.has("wireguard-down"),
+        Set.copyOf(report.all("wireguard-silent")));
   }
 
   public boolean isInstalled() {

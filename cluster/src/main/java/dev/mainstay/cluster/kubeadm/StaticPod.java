@@ -15,6 +15,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -63,15 +65,15 @@ public final class StaticPod {
           containers(pod)
               .forEach(container -> removeUnlisted(container.get("volumeMounts"), settings));
           settings.volumes().forEach(volume -> mount(pod, volume));
-          for (Map<String, Object> container : containers(pod)) {
-            if (container.get("command") instanceof List<?> command) {
-              List<Object> amended = new ArrayList<>(command);
-              amended.replaceAll(
-                  word -> String.valueOf(word).startsWith(ADVERTISE) ? ADVERTISE + address : word);
-              container.put("command", settings.applyTo(amended, flagsSetBefore(pod)));
-            }
-            probeOnLoopback(container);
-          }
+          editCommands(
+              pod,
+              command ->
+                  command.stream()
+                      .map(word ->
+                          String.valueOf(word).startsWith(ADVERTISE) ? ADVERTISE + address : word)
+                      .toList());
+          editCommands(pod, command -> settings.applyTo(command, flagsSetBefore(pod)));
+          containers(pod).forEach(StaticPod::probeOnLoopback);
         },
         Optional.of(settings.names()));
   }
@@ -98,6 +100,14 @@ public final class StaticPod {
           }
         },
         Optional.of(flags.names()));
+  }
+
+  private static void editCommands(Map<String, Object> pod, UnaryOperator<List<?>> edit) {
+    for (Map<String, Object> container : containers(pod)) {
+      if (container.get("command") instanceof List<?> command) {
+        container.put("command", edit.apply(command));
+      }
+    }
   }
 
   private static void probeOnLoopback(Map<String, Object> container) {
@@ -127,10 +137,8 @@ public final class StaticPod {
                 .isPresent()) {
               probeOnLoopback(container);
             }
-            if (container.get("command") instanceof List<?> command) {
-              container.put("command", flags.applyTo(command, flagsSetBefore(pod)));
-            }
           }
+          editCommands(pod, command -> flags.applyTo(command, flagsSetBefore(pod)));
         },
         Optional.of(flags.names()));
   }
@@ -148,15 +156,7 @@ public final class StaticPod {
     }
     ComponentFlags urls =
         new ComponentFlags(KubeadmConfig.etcdUrls(name.value()), Set.of(), Map.of());
-    return amended(
-        text,
-        pod -> {
-          for (Map<String, Object> container : containers(pod)) {
-            if (container.get("command") instanceof List<?> command) {
-              container.put("command", urls.applyTo(command, Set.of()));
-            }
-          }
-        });
+    return amended(text, pod -> editCommands(pod, command -> urls.applyTo(command, Set.of())));
   }
 
   /**
@@ -310,19 +310,12 @@ public final class StaticPod {
 
   /** Puts {@code item} into the list called {@code list}, for the one that has the same key. */
   static void put(Map<String, Object> owner, String list, String key, Map<String, Object> item) {
-    List<Object> items = new ArrayList<>();
-    boolean placed = false;
-    if (owner.get(list) instanceof List<?> before) {
-      for (Object one : before) {
-        if (one instanceof Map<?, ?> map && Objects.equals(map.get(key), item.get(key))) {
-          items.add(item);
-          placed = true;
-        } else {
-          items.add(one);
-        }
-      }
-    }
-    if (!placed) {
+    Predicate<Object> hasSameKey =
+        one -> one instanceof Map<?, ?> map && Objects.equals(map.get(key), item.get(key));
+    List<Object> items =
+        new ArrayList<>(owner.get(list) instanceof List<?> before ? before : List.of());
+    items.replaceAll(one -> hasSameKey.test(one) ? item : one);
+    if (items.stream().noneMatch(hasSameKey)) {
       items.add(item);
     }
     owner.put(list, items);

@@ -92,14 +92,13 @@ public record RecallDescription(Hosts hosts) {
               mainstay("init"), listedNodes(parts)));
     }
     Map<String, String> files = new LinkedHashMap<>();
-    data.properties()
-        .forEach(entry -> {
-          // a path beside the file is made of it, and a host is not trusted with more
-          Matcher name = FILE.matcher(entry.getKey());
-          if (name.matches()) {
-            files.put(name.group(1) + "/" + name.group(2), entry.getValue().asString(""));
-          }
-        });
+    data.forEachEntry((key, content) -> {
+      // a path beside the file is made of it, and a host is not trusted with more
+      Matcher name = FILE.matcher(key);
+      if (name.matches()) {
+        files.put(name.group(1) + "/" + name.group(2), content.asString(""));
+      }
+    });
     return new Recalled(
         identity.get().cluster(), identity.get().node(), file, files, identity.get().clusterId());
   }

@@ -62,11 +62,7 @@ record Peer(String name, String key, List<String> addresses) {
             .filter(address -> address.contains(":") == node.address().isIpv6())
             .toList();
     return of(
-        node,
-        TunnelState.parse(lines.lines()),
-        Set.copyOf(lines.all("local-address")),
-        second,
-        sources);
+        node, TunnelState.parse(lines), Set.copyOf(lines.all("local-address")), second, sources);
   }
 
   /** flannel keeps an old address until it restarts, and has none before its first start. */

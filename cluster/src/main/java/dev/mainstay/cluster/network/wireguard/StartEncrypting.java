@@ -1,7 +1,7 @@
 package dev.mainstay.cluster.network.wireguard;
 
+import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.cluster.facts.TunnelState;
-import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
@@ -90,7 +90,7 @@ public record StartEncrypting() implements RunnableAction {
       }
       peers.put(node, PeerPublisher.of(context).peer(node).orElseThrow());
     }
-    Map<Peer, Map<String, List<String>>> outputs = new LinkedHashMap<>();
+    Map<Peer, HostReport> outputs = new LinkedHashMap<>();
     FanOut.byItem(
             peers.entrySet(),
             FanOut.WINDOW,
@@ -103,12 +103,12 @@ public record StartEncrypting() implements RunnableAction {
                         "network/wireguard/probe",
                         peer.getValue().addresses(),
                         PeerPublisher.DEADLINE))
-        .forEach((peer, output) -> outputs.put(peer.getValue(), KeyedLines.parse(output)));
+        .forEach((peer, output) -> outputs.put(peer.getValue(), HostReport.parse(output)));
     return problems(outputs);
   }
 
   /** Reads what {@code probe.sh} has printed on each node. */
-  static List<Problem> problems(Map<Peer, Map<String, List<String>>> outputs) {
+  static List<Problem> problems(Map<Peer, HostReport> outputs) {
     Map<String, TunnelState> states = new TreeMap<>();
     outputs.forEach((peer, lines) -> states.put(peer.name(), TunnelState.parse(lines)));
     List<Problem> problems = new ArrayList<>(TunnelHealth.connections(states));
@@ -116,7 +116,7 @@ public record StartEncrypting() implements RunnableAction {
       return problems;
     }
     outputs.forEach((receiver, lines) -> {
-      Set<String> heard = Set.copyOf(lines.getOrDefault("heard", List.of()));
+      Set<String> heard = Set.copyOf(lines.all("heard"));
       List<String> unheard =
           outputs.keySet().stream()
               .filter(sender -> !sender.equals(receiver) && !isHeard(sender, heard))

@@ -110,11 +110,8 @@ final class AddonEdits {
     if (path.isEmpty() && original.isMissingNode()) {
       edits.add("data.config.conf");
     } else if (live.isObject()) {
-      live.properties()
-          .forEach(entry -> {
-            String key = entry.getKey();
-            settings(join(path, key), entry.getValue(), original.path(key), kept.path(key));
-          });
+      live.forEachEntry(
+          (key, value) -> settings(join(path, key), value, original.path(key), kept.path(key)));
     } else if (!live.toString().equals(kept.toString())) {
       changed(path, live, original);
     }
@@ -142,10 +139,7 @@ final class AddonEdits {
         edits.add(path + " was removed");
       }
     } else if (original.isObject()) {
-      original
-          .properties()
-          .forEach(entry ->
-              removed(join(path, entry.getKey()), live.path(entry.getKey()), entry.getValue()));
+      original.forEachEntry((key, value) -> removed(join(path, key), live.path(key), value));
     } else {
       for (JsonNode element : original) {
         if (element.has("name")) {

@@ -11,6 +11,7 @@ import dev.mainstay.bundle.addons.Pack;
 import dev.mainstay.cluster.changes.Planner;
 import dev.mainstay.cluster.facts.ClusterIds;
 import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.facts.HostReport;
 import dev.mainstay.cluster.facts.NodeIdentity;
 import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.facts.TunnelState.Mode;
@@ -404,13 +405,13 @@ final class WireGuardFeatureTest {
 
   @Test
   void theProbeNeedsBothIpFamiliesOfEveryOtherNode() {
-    Map<Peer, Map<String, List<String>>> outputs = new LinkedHashMap<>();
+    Map<Peer, HostReport> outputs = new LinkedHashMap<>();
     outputs.put(
         peer("m1", "192.0.2.1", "fd00::1"),
-        KeyedLines.parse("wireguard-mode standby\nheard 192.0.2.2\nheard fd00::2"));
+        HostReport.parse("wireguard-mode standby\nheard 192.0.2.2\nheard fd00::2"));
     outputs.put(
         peer("w1", "192.0.2.2", "fd00::2"),
-        KeyedLines.parse("wireguard-mode standby\nheard 192.0.2.1"));
+        HostReport.parse("wireguard-mode standby\nheard 192.0.2.1"));
     assertThat(StartEncrypting.problems(outputs))
         .singleElement()
         .matches(problem ->
