@@ -213,15 +213,7 @@ public final class Changes {
           Message.of(
               "Run %s to find the cause, then run the same command again.", mainstay("status")));
     }
-    return new Changes(
-        spec,
-        facts,
-        bundle,
-        inputs,
-        safe,
-        problems,
-        Optional.of("the changes that are safe while the API cannot be queried"),
-        losses);
+    return with(safe).limitedTo("the changes that are safe while the API cannot be queried");
   }
 
   public ClusterSpec spec() {

@@ -7,7 +7,6 @@ import dev.mainstay.cluster.encryption.SecretsAction.Restart;
 import dev.mainstay.cluster.facts.EncryptionState;
 import dev.mainstay.cluster.observe.ClusterFacts;
 import dev.mainstay.cluster.plan.Action;
-import dev.mainstay.cluster.plan.PlanDraft;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.engine.Disruption;
@@ -151,9 +150,10 @@ public final class PlanEncryption {
     if (generatesKey()) {
       NodeSpec first = facts.founder(spec);
       steps.add(
-          step(
+          new Step<>(
               KEYS + "/generate",
-              first,
+              first.name().value(),
+              reason,
               "generate a new key for encrypting Secrets",
               Disruption.NONE,
               Set.of(),
@@ -166,9 +166,10 @@ public final class PlanEncryption {
           boolean repairs = repairsApiServer(master, state) && !restartsAnyway.test(master);
           if (repairs || !state.providers().containsAll(required)) {
             steps.add(
-                step(
-                    PlanDraft.id(KEYS, master),
+                Steps.onNode(
+                    KEYS,
                     master,
+                    reason,
                     "write the encryption keys to "
                         + EncryptionFile.PATH
                         + (repairs ? ", and restart kube-apiserver" : ""),
@@ -225,8 +226,7 @@ public final class PlanEncryption {
   }
 
   private String unreachable() {
-    return spec.masters().stream()
-        .filter(master -> facts.host(master.name()).isEmpty())
+    return facts.uninspected(spec.masters()).stream()
         .map(master -> master.name().value())
         .collect(Collectors.joining(", "));
   }
@@ -308,9 +308,10 @@ public final class PlanEncryption {
     Set<String> rewritten = last(steps, after);
     for (NodeSpec master : cleaning) {
       steps.add(
-          step(
-              PlanDraft.id(SWITCH + "/retire", master),
+          Steps.onNode(
+              SWITCH + "/retire",
               master,
+              reason,
               "remove the old keys from " + EncryptionFile.PATH,
               Disruption.NONE,
               rewritten,
@@ -328,9 +329,10 @@ public final class PlanEncryption {
 
   private Step<Action> restart(
       String stage, NodeSpec master, String effect, List<String> providers, Set<String> after) {
-    return step(
-        PlanDraft.id(SWITCH + "/" + stage, master),
+    return Steps.onNode(
+        SWITCH + "/" + stage,
         master,
+        reason,
         "restart kube-apiserver so that it " + effect,
         spec.masters().size() <= 2 ? Disruption.CONTROL_PLANE : Disruption.NODE,
         after,
@@ -347,16 +349,6 @@ public final class PlanEncryption {
             + ", and verify them in etcd",
         after,
         new SecretsAction.RewriteSecrets(target));
-  }
-
-  private Step<Action> step(
-      String id,
-      NodeSpec master,
-      String what,
-      Disruption disrupts,
-      Set<String> after,
-      Action action) {
-    return new Step<>(id, master.name().value(), reason, what, disrupts, after, action);
   }
 
   private static Set<String> last(List<Step<Action>> steps, Set<String> otherwise) {

@@ -20,44 +20,31 @@ import java.util.Set;
 /**
  * The input of {@code receive.sh}: the list of artifacts, followed by those that are missing on the
  * host. Each is preceded by a line with its size and compression.
+ *
+ * @param arrived the sha256 of those that lie on the host already
+ * @param mayDeferImages whether to leave the images to {@link ImageImport} if the link is fast
  */
-final class ArtifactStream implements Stdin {
+record ArtifactStream(
+    Bundle bundle,
+    List<Artifact> artifacts,
+    Set<String> arrived,
+    Line line,
+    boolean mayDeferImages,
+    Progress progress)
+    implements Stdin {
   static final int BUFFER = 256 * 1024;
 
-  private final Bundle bundle;
-  private final List<Artifact> artifacts;
-  private final Set<String> arrived;
-  private final Line line;
-  private final boolean mayDeferImages;
-  private final Progress progress;
-
-  /**
-   * Sends nothing yet.
-   *
-   * @param arrived the sha256 of those that lie on the host already
-   * @param mayDeferImages whether to leave the images to {@link ImageImport} if the link is fast
-   */
-  ArtifactStream(
-      Bundle bundle,
-      List<Artifact> artifacts,
-      Set<String> arrived,
-      Line line,
-      boolean mayDeferImages,
-      Progress progress) {
-    this.bundle = bundle;
+  ArtifactStream {
     // The archives measure the link, because they are large and already compressed. Small files
     // would measure the host.
-    this.artifacts =
+    artifacts =
         artifacts.stream()
             .sorted(
                 Comparator.comparing((Artifact artifact) -> artifact.kind() != Kind.ARCHIVE)
                     .thenComparing(artifact -> artifact.kind() == Kind.IMAGE)
                     .thenComparingLong(artifact -> -artifact.size()))
             .toList();
-    this.mayDeferImages = mayDeferImages;
-    this.arrived = Set.copyOf(arrived);
-    this.line = line;
-    this.progress = progress;
+    arrived = Set.copyOf(arrived);
   }
 
   @Override

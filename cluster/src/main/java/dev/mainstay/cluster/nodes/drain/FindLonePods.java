@@ -27,8 +27,7 @@ public record FindLonePods(Hosts hosts) {
   private static final String SUBJECT = "whether pods without a controller block a drain";
 
   /** A warning for each node that {@code plan} drains and that has such pods. */
-  public List<Problem> find(ClusterSpec spec, ClusterFacts facts, Plan<Action> plan)
-      throws InterruptedException {
+  public List<Problem> find(ClusterSpec spec, ClusterFacts facts, Plan<Action> plan) {
     Map<String, String> drained = new TreeMap<>();
     plan.steps().stream()
         .flatMap(step -> step.action().drains().stream())

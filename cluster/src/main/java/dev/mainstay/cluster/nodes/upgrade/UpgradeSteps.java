@@ -109,8 +109,7 @@ final class UpgradeSteps {
       throws InterruptedException {
     NodeSpec node = upgrade.node();
     whileEmpty(
-        node,
-        upgrade.patience(),
+        upgrade,
         progress,
         () -> {
           awaitOtherMasters(node, progress);
@@ -188,8 +187,7 @@ final class UpgradeSteps {
       throws InterruptedException {
     NodeSpec node = upgrade.node();
     whileEmpty(
-        node,
-        upgrade.patience(),
+        upgrade,
         progress,
         () -> {
           progress.at("restarting with Kubernetes " + spec.kubernetes());
@@ -203,13 +201,13 @@ final class UpgradeSteps {
         });
   }
 
-  /** Does {@code work} while the node is drained; without a drain if {@code patience} is empty. */
-  private void whileEmpty(NodeSpec node, Optional<Duration> patience, Progress progress, Work work)
+  /** Does {@code work} while the node is drained; without a drain if the action has no patience. */
+  private void whileEmpty(UpgradeAction action, Progress progress, Work work)
       throws InterruptedException {
-    if (patience.isEmpty()) {
+    if (action.patience().isEmpty()) {
       work.run();
     } else {
-      drainNode.whileDrained(node, patience.get(), progress, work);
+      drainNode.whileDrained(action.node(), action.patience().get(), progress, work);
     }
   }
 
@@ -236,8 +234,7 @@ final class UpgradeSteps {
               mainstay("apply --update-os " + node.name())));
     }
     whileEmpty(
-        node,
-        reboot.patience(),
+        reboot,
         progress,
         () -> {
           awaitOtherMasters(node, progress);
@@ -262,8 +259,7 @@ final class UpgradeSteps {
     }
     health.await(progress);
     whileEmpty(
-        node,
-        update.patience(),
+        update,
         progress,
         () -> {
           awaitOtherMasters(node, progress);
