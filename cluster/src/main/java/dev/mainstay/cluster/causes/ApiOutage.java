@@ -15,7 +15,6 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Explains why no API server of a cluster responds. A pure function. */
 public final class ApiOutage {
@@ -37,7 +36,7 @@ public final class ApiOutage {
     }
     // A master that is not ready confirms that it has lost the others too.
     boolean hasWitness = spec.masters().stream().anyMatch(facts::isNode);
-    return uninspected(spec, facts)
+    return facts.uninspected(spec.masters()).stream()
         .allMatch(master ->
             (hasWitness && !mayBeRunning(facts, master))
                 || healths.values().stream()
@@ -47,14 +46,10 @@ public final class ApiOutage {
   private static boolean isServing(
       ClusterSpec spec, ClusterFacts facts, Map<NodeName, HostHealth> healths) {
     return !facts.readyMasters(spec).isEmpty()
-        || uninspected(spec, facts)
+        || facts.uninspected(spec.masters()).stream()
             .map(master -> new HostHealth.Backend(master.name().value(), true))
             .anyMatch(
                 up -> healths.values().stream().anyMatch(health -> health.backends().contains(up)));
-  }
-
-  private static Stream<NodeSpec> uninspected(ClusterSpec spec, ClusterFacts facts) {
-    return spec.masters().stream().filter(master -> facts.host(master.name()).isEmpty());
   }
 
   public static Problem explain(
@@ -76,7 +71,7 @@ public final class ApiOutage {
     if (facts.anyHost(HostFacts::isProvisioned)) {
       List<NodeSpec> members = facts.members(spec);
       int masters = members.size();
-      long there = members.stream().filter(master -> facts.host(master.name()).isPresent()).count();
+      int there = facts.reachable(members).size();
       if (there == 0) {
         return Problem.error(
             StatusError.ALL_MASTERS_UNREACHABLE,

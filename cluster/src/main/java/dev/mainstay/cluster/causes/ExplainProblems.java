@@ -125,10 +125,7 @@ public final class ExplainProblems {
     controlPlaneFault(node).ifPresent(fault -> faults.put(name, fault));
     Optional.ofNullable(faults.get(name))
         .ifPresent(fault -> at(name, SYMPTOMS).forEach(symptom -> link(symptom, fault)));
-    if (facts
-        .kubeNode(spec, node)
-        .filter(seen -> List.copyOf(seen.pressures()).equals(List.of("disk")))
-        .isPresent()) {
+    if (facts.kubeNodeMatches(spec, node, seen -> seen.pressures().equals(List.of("disk")))) {
       at(name, Set.of(HostError.DISK_FULL))
           .findFirst()
           .ifPresent(disk ->
@@ -301,8 +298,7 @@ public final class ExplainProblems {
   private void failedPodNetwork() {
     List<String> waiting = new ArrayList<>();
     spec.nodes().stream()
-        .filter(node ->
-            facts.kubeNode(spec, node).filter(ClusterApi.KubeNode::awaitsNetwork).isPresent())
+        .filter(node -> facts.kubeNodeMatches(spec, node, ClusterApi.KubeNode::awaitsNetwork))
         .forEach(node -> waiting.add(node.name().value()));
     if (dnsNodes().anyMatch(waiting::contains) || waiting.size() == spec.nodes().size()) {
       waiting.add("coredns");

@@ -102,10 +102,7 @@ public final class FindOutages {
   }
 
   private static boolean isNotReady(ClusterSpec spec, ClusterFacts facts, NodeSpec node) {
-    return facts
-        .kubeNode(spec, node)
-        .filter(seen -> !seen.ready() && !seen.awaitsNetwork())
-        .isPresent();
+    return facts.kubeNodeMatches(spec, node, seen -> !seen.ready() && !seen.awaitsNetwork());
   }
 
   private Optional<List<Outage>> inspect(ClusterSpec spec, ClusterFacts facts, NodeSpec node)

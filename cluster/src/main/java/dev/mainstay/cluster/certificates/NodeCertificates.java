@@ -14,8 +14,7 @@ public record NodeCertificates(Map<NodeName, HostCertificates> byNode, Instant t
   public static NodeCertificates of(
       ClusterSpec spec, ClusterFacts facts, Map<NodeName, HostCertificates> seen, Instant time) {
     return new NodeCertificates(
-        spec.nodes().stream()
-            .filter(node -> facts.host(node.name()).isPresent())
+        facts.reachable(spec.nodes()).stream()
             .collect(
                 Collectors.toMap(
                     NodeSpec::name,

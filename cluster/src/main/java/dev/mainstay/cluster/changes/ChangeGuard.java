@@ -300,8 +300,7 @@ record ChangeGuard(
 
   private static void refuseUnreachable(ClusterSpec spec, ClusterFacts facts) {
     boolean exists = facts.anyHost(HostFacts::isProvisioned);
-    boolean anyMaster =
-        spec.masters().stream().map(NodeSpec::name).anyMatch(facts.hosts()::containsKey);
+    boolean anyMaster = !facts.reachable(spec.masters()).isEmpty();
     List<Failure> blocking =
         facts.unreachable().entrySet().stream()
             .sorted(Map.Entry.comparingByKey())

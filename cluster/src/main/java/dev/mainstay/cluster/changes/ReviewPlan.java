@@ -108,7 +108,7 @@ final class ReviewPlan {
     Set<String> addons =
         new TreeSet<>(has(PlanUpgrade.MASTERS) ? ClusterHealth.kubeadmAddons(spec) : List.of());
     plan.steps().forEach(step -> addons.addAll(FindLostEdits.overwrittenBy(step.action())));
-    addons.removeIf(addon -> facts.api().filter(api -> api.hasWorkload(addon)).isEmpty());
+    addons.removeIf(addon -> !facts.apiMatches(api -> api.hasWorkload(addon)));
     return addons;
   }
 

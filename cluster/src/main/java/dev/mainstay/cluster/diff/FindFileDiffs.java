@@ -46,9 +46,8 @@ public record FindFileDiffs(Hosts hosts, ClusterSpec spec, ClusterFacts facts, B
     Map<String, List<Step<Action>>> steps =
         plan.steps().stream().collect(Collectors.groupingBy(Step::node));
     List<NodeSpec> nodes =
-        spec.nodes().stream()
-            .filter(node ->
-                steps.containsKey(node.name().value()) && facts.host(node.name()).isPresent())
+        facts.reachable(spec.nodes()).stream()
+            .filter(node -> steps.containsKey(node.name().value()))
             .toList();
     return FileDiff.merge(
         FanOut.map(

@@ -44,8 +44,7 @@ public record EncryptionGuard(Hosts hosts) {
       return;
     }
     Queries queries = new Queries(hosts);
-    boolean allReached =
-        file.masters().stream().allMatch(master -> facts.host(master.name()).isPresent());
+    boolean allReached = facts.uninspected(file.masters()).isEmpty();
     for (Map.Entry<NodeSpec, String> path : paths.entrySet()) {
       // empty if the file is missing, which apply repairs
       String current =

@@ -74,10 +74,9 @@ public final class ClusterHealth {
     Set<NodeName> serving = new HashSet<>();
     List<Problem> unavailable = new ArrayList<>();
     for (NodeSpec master : spec.masters()) {
-      Optional<HostFacts> host = facts.host(master.name());
-      if (host.map(seen -> seen.kubernetes().ready()).orElse(false)) {
+      if (facts.isReady(master)) {
         serving.add(master.name());
-      } else if (host.map(HostFacts::isProvisioned).orElse(false)) {
+      } else if (facts.isProvisioned(master)) {
         unavailable.add(unhealthy(master.name().value(), "the API server is not ready"));
       }
     }
@@ -97,8 +96,8 @@ public final class ClusterHealth {
     boolean noNetwork = MissingNetwork.isAwaited(spec, api);
     Set<String> memberNames = new HashSet<>();
     Set<String> unavailable = new HashSet<>();
-    spec.nodes().stream()
-        .filter(node -> facts.host(node.name()).isEmpty())
+    facts
+        .uninspected(spec.nodes())
         .forEach(node -> unavailable.add(spec.kubernetesName(node).value()));
     for (ClusterApi.Member member : api.members()) {
       memberNames.add(member.name());
@@ -237,8 +236,7 @@ public final class ClusterHealth {
                 "is missing from the endpoints of the Service default/kubernetes"));
       }
     }
-    long unavailable =
-        spec.masters().stream().filter(master -> facts.host(master.name()).isEmpty()).count();
+    int unavailable = facts.uninspected(spec.masters()).size();
     // a master that was not reached may well be alive at the address that it had
     if (others.size() > unavailable) {
       problems.add(

@@ -42,10 +42,7 @@ public final class SplitBrain {
     facts.removals().stream()
         .map(NodeRemoval::node)
         .filter(node ->
-            facts
-                .api()
-                .filter(api -> api.strangers().contains(spec.kubernetesName(node).value()))
-                .isPresent())
+            facts.apiMatches(api -> api.strangers().contains(spec.kubernetesName(node).value())))
         .forEach(node -> masters.add(node.name()));
     if (!masters.isEmpty()) {
       Problem problem = problem(spec, facts, masters);

@@ -255,6 +255,11 @@ public record ClusterFacts(
     return nodes.stream().filter(node -> hosts.containsKey(node.name())).toList();
   }
 
+  /** Those of {@code nodes} that are not {@link #reachable}, in their order. */
+  public List<NodeSpec> uninspected(List<NodeSpec> nodes) {
+    return nodes.stream().filter(node -> !hosts.containsKey(node.name())).toList();
+  }
+
   /** The observed hosts of {@code nodes}, in the same order. */
   public Stream<HostFacts> hostsOf(List<NodeSpec> nodes) {
     return nodes.stream().flatMap(node -> host(node.name()).stream());
@@ -298,6 +303,17 @@ public record ClusterFacts(
   /** The Node of {@code node}; empty where there is none, or no API answered. */
   public Optional<ClusterApi.KubeNode> kubeNode(ClusterSpec spec, NodeSpec node) {
     return api.flatMap(seen -> seen.node(spec.kubernetesName(node)));
+  }
+
+  /** Whether the API reported a Node for {@code node} that meets {@code condition}. */
+  public boolean kubeNodeMatches(
+      ClusterSpec spec, NodeSpec node, Predicate<ClusterApi.KubeNode> condition) {
+    return kubeNode(spec, node).filter(condition).isPresent();
+  }
+
+  /** Whether the API responded, and what it reported meets {@code condition}. */
+  public boolean apiMatches(Predicate<ClusterApi> condition) {
+    return api.filter(condition).isPresent();
   }
 
   /** How far {@code node}'s host is; {@link Stage#EMPTY} where it was not observed. */

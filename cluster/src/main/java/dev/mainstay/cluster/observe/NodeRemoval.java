@@ -43,6 +43,11 @@ public record NodeRemoval(
     memberIds = Set.copyOf(memberIds);
   }
 
+  /** A removal whose host has not been inspected. */
+  public NodeRemoval(NodeSpec node, Cause cause, boolean hasNode, Set<String> memberIds) {
+    this(node, cause, Optional.empty(), Optional.empty(), hasNode, memberIds);
+  }
+
   /** Whether its machine joins again, so that its disks stay in the cluster. */
   public boolean keepsMachine() {
     return cause == Cause.REBUILT || cause == Cause.ROLE_CHANGED;

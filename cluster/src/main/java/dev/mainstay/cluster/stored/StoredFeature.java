@@ -62,7 +62,7 @@ public final class StoredFeature implements Feature {
   private static void store(Planning plan) {
     ClusterDescription description = plan.input().get(ClusterDescription.class);
     String id = plan.input().clusterId();
-    if (plan.facts().api().filter(api -> description.isStoredIn(api.description(), id)).isEmpty()) {
+    if (!plan.facts().apiMatches(api -> description.isStoredIn(api.description(), id))) {
 
       add(
           plan,

@@ -85,10 +85,7 @@ public record RunVerification(
       ClusterSpec spec, ClusterFacts facts, List<CheckResult> results) {
     List<NodeSpec> usable = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
-      if (facts
-          .kubeNode(spec, node)
-          .filter(kube -> kube.ready() && !kube.isDeclaredDead())
-          .isEmpty()) {
+      if (!facts.kubeNodeMatches(spec, node, kube -> kube.ready() && !kube.isDeclaredDead())) {
         results.add(CheckResult.of(Check.START, node.name().value(), "the node is not Ready"));
       } else if (!facts.isNode(node)) {
         results.add(

@@ -17,10 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -35,14 +33,9 @@ record ProbeKubelets(Hosts hosts) {
 
   /** An error for each Ready node whose kubelet runs and cannot be reached. */
   List<Problem> check(ClusterSpec spec, ClusterFacts facts) throws InterruptedException {
-    Set<String> ready = new HashSet<>();
-    facts.api().stream()
-        .flatMap(api -> api.nodes().stream())
-        .filter(ClusterApi.KubeNode::ready)
-        .forEach(node -> ready.add(node.name()));
     List<String> nodes = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
-      if (ready.contains(spec.kubernetesName(node).value())
+      if (facts.kubeNodeMatches(spec, node, ClusterApi.KubeNode::ready)
           && facts.hostMatches(
               node, host -> host.installed().isActive("kubelet") && !host.traces().isInDrill())) {
         nodes.add(spec.kubernetesName(node).value());

@@ -32,10 +32,8 @@ record NodeInspection(
     return spec.nodes().stream()
         .filter(node -> !facts.isLeaving(node))
         .filter(node ->
-            facts
-                .kubeNode(spec, node)
-                .filter(kube -> facts.hostMatches(node, host -> isInService(node, host, kube)))
-                .isPresent())
+            facts.kubeNodeMatches(
+                spec, node, kube -> facts.hostMatches(node, host -> isInService(node, host, kube))))
         .toList();
   }
 
@@ -60,8 +58,7 @@ record NodeInspection(
       Queries queries, ClusterSpec spec, ClusterFacts facts, NodeSpec node, boolean isThorough) {
     NetworkSpec network = spec.network();
     List<String> arguments = new ArrayList<>();
-    arguments.add(
-        isThorough || facts.api().filter(ClusterApi::hasNetworkPolicies).isPresent() ? "4" : "1");
+    arguments.add(isThorough || facts.apiMatches(ClusterApi::hasNetworkPolicies) ? "4" : "1");
     arguments.add(network.plugin() == NetworkSpec.Plugin.FLANNEL ? network.backend().word() : "-");
     network.pods().all().forEach(range -> arguments.add(range.toString()));
     return queries

@@ -27,11 +27,9 @@ final class OutdatedNameservers {
     DnsSpec dns = cluster.spec().network().dns();
     if (!dns.managed()
         || dns.forward().containsKey(DnsSpec.ROOT)
-        || cluster
+        || !cluster
             .facts()
-            .api()
-            .filter(seen -> seen.dns().corefile().contains("forward . /etc/resolv.conf"))
-            .isEmpty()) {
+            .apiMatches(seen -> seen.dns().corefile().contains("forward . /etc/resolv.conf"))) {
       return Optional.empty();
     }
     Optional<Problem> worst =

@@ -48,10 +48,8 @@ public record AddonArtifacts(ClusterSpec spec, ClusterFacts facts, Bundle bundle
       return true;
     }
     // A user may have removed kubeadm's taint with kubectl.
-    return facts
-        .kubeNode(spec, master)
-        .filter(node -> node.marks().taints().orElse(List.of()).isEmpty())
-        .isPresent();
+    return facts.kubeNodeMatches(
+        spec, master, node -> node.marks().taints().orElse(List.of()).isEmpty());
   }
 
   private static boolean mayTolerate(AddonSpec addon) {

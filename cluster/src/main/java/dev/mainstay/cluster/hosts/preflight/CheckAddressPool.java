@@ -27,10 +27,7 @@ public record CheckAddressPool(Hosts hosts) {
                     ? builtIn.addresses().stream()
                     : Stream.empty())
             .toList();
-    Optional<NodeSpec> node =
-        spec.nodes().reversed().stream()
-            .filter(one -> facts.host(one.name()).isPresent())
-            .findFirst();
+    Optional<NodeSpec> node = facts.reachable(spec.nodes()).reversed().stream().findFirst();
     if (ranges.isEmpty() || node.isEmpty()) {
       return List.of();
     }

@@ -167,7 +167,7 @@ final class PlanDns {
     String phase = PlanUpgrade.OS_UPDATES;
     if (!staysInPlace()
         && plan.draft().steps(phase).stream().anyMatch(step -> step.action().drains().isPresent())
-        && facts.api().filter(api -> api.dns().candidates().size() == 2).isPresent()) {
+        && facts.apiMatches(api -> api.dns().candidates().size() == 2)) {
       plan.addLast(
           phase,
           Steps.onCluster(

@@ -48,10 +48,7 @@ public final class PodNetworkFeature implements Feature {
   private static void plan(Planning plan) {
     ClusterDescription description = plan.input().get(ClusterDescription.class);
     if (!description.networkManifests().isEmpty()
-        && plan.facts()
-            .api()
-            .filter(api -> description.hasNetworkOf(api.description()))
-            .isEmpty()) {
+        && !plan.facts().apiMatches(api -> description.hasNetworkOf(api.description()))) {
       plan.addApiStep(
           "network",
           StepReason.NETWORK_DIFFERS,

@@ -108,8 +108,7 @@ public final class CloudFeature implements Feature {
     if (isApiDown || !(hasController || CloudNodes.expectsController(spec))) {
       return List.of();
     }
-    return spec.nodes().stream()
-        .filter(node -> facts.host(node.name()).isPresent())
+    return facts.reachable(spec.nodes()).stream()
         .filter(node ->
             isSwitched
                 || facts.stage(node) != Stage.PROVISIONED

@@ -26,40 +26,27 @@ import java.util.stream.Stream;
  *
  * <p>A host with an unfinished init or join is cleaned up first. No host is initialized if a
  * provisioned master exists, and etcd members are added one at a time.
+ *
+ * @param prepared the ids of the steps that prepare a node's host
  */
-public final class PlanJoins {
+public record PlanJoins(
+    ClusterSpec spec,
+    ClusterFacts facts,
+    PlanDraft draft,
+    Function<NodeSpec, Set<String>> prepared) {
   public static final String INIT = "masters/init";
   public static final String MASTERS = "masters/join";
   public static final String WORKERS = "workers/join";
   public static final String REGISTER = "nodes/register";
   private static final String CLEAN_UP = "hosts/clean-up";
 
-  private final ClusterSpec spec;
-  private final ClusterFacts facts;
-  private final NodeSpec founder;
-  private final PlanDraft draft;
-  private final Function<NodeSpec, Set<String>> prepared;
-
-  /**
-   * Plans nothing yet.
-   *
-   * @param prepared the ids of the steps that prepare a node's host
-   */
-  public PlanJoins(
-      ClusterSpec spec,
-      ClusterFacts facts,
-      PlanDraft draft,
-      Function<NodeSpec, Set<String>> prepared) {
-    this.spec = spec;
-    this.facts = facts;
-    this.founder = facts.founder(spec);
-    this.draft = draft;
-    this.prepared = prepared;
+  private NodeSpec founder() {
+    return facts.founder(spec);
   }
 
   /** The step after which the cluster that this plan makes has a finished master. */
   public String foundersFinish() {
-    return finishId(INIT, founder);
+    return finishId(INIT, founder());
   }
 
   /**
@@ -68,20 +55,20 @@ public final class PlanJoins {
    * @param rebuild from what a cluster is made anew
    */
   public void foundCluster(Optional<Rebuild> rebuild) {
-    Optional<HostFacts> host = facts.host(founder.name());
+    Optional<HostFacts> host = facts.host(founder().name());
     if (host.isEmpty() || host.get().isProvisioned()) {
       return;
     }
-    Set<String> after = prepared.apply(founder);
+    Set<String> after = prepared.apply(founder());
     if (!facts.clusterExists()) {
       if (host.get().stage() == Stage.STARTED) {
-        after = Set.of(cleanUp(INIT, founder, after));
+        after = Set.of(cleanUp(INIT, founder(), after));
       }
       after =
           Set.of(
               draft.add(
                   INIT,
-                  founder,
+                  founder(),
                   StepReason.CLUSTER_MISSING,
                   "create the cluster with kubeadm init"
                       + rebuild
@@ -93,9 +80,9 @@ public final class PlanJoins {
                                   : ""),
                   Disruption.NONE,
                   after,
-                  new JoinAction.Initialise(founder, rebuild)));
+                  new JoinAction.Initialise(founder(), rebuild)));
     }
-    finish(INIT, founder, after);
+    finish(INIT, founder(), after);
   }
 
   private static String finishId(String phase, NodeSpec master) {
@@ -180,12 +167,12 @@ public final class PlanJoins {
             MASTERS,
             Steps.onNode(
                 "masters/snapshot",
-                founder,
+                founder(),
                 StepReason.ONLY_COPY,
                 "save a verified etcd snapshot in /var/lib/mainstay/backup",
                 Disruption.NONE,
                 after,
-                new Action.SnapshotEtcd(founder, "before-growth"))));
+                new Action.SnapshotEtcd(founder(), "before-growth"))));
   }
 
   /** The masters besides the first that are not finished, in the order in which they join. */
@@ -195,9 +182,8 @@ public final class PlanJoins {
 
   /** Those of them that are at one of {@code stages}. */
   private List<NodeSpec> unfinished(Stage... stages) {
-    return spec.masters().stream()
-        .filter(master -> !master.equals(founder))
-        .filter(master -> facts.host(master.name()).isPresent())
+    return facts.reachable(spec.masters()).stream()
+        .filter(master -> !master.equals(founder()))
         .filter(master -> List.of(stages).contains(facts.stage(master)))
         .filter(master -> facts.stage(master) != Stage.PROVISIONED)
         .toList();

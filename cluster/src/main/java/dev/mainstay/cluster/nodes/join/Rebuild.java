@@ -93,7 +93,7 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
     return new Rebuild(
         backup,
         spec.nodes().stream()
-            .filter(node -> seen.host(node.name()).filter(host -> !host.isNode()).isPresent())
+            .filter(node -> seen.hostMatches(node, host -> !host.isNode()))
             .filter(node -> !node.equals(spec.masters().getFirst()))
             .map(spec::kubernetesName)
             .map(KubernetesName::value)

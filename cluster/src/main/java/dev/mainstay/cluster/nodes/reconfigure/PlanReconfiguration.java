@@ -54,13 +54,10 @@ public final class PlanReconfiguration {
         facts.removals().isEmpty()
             && spec.masters().stream()
                 .allMatch(master -> facts.isProvisioned(master) && facts.isReady(master))
-            && facts
-                .api()
-                .filter(api -> api.members().size() == spec.masters().size())
-                .filter(api ->
-                    api.members().stream()
-                        .allMatch(member -> member.healthy() && !member.learner()))
-                .isPresent();
+            && facts.apiMatches(api ->
+                api.members().size() == spec.masters().size()
+                    && api.members().stream()
+                        .allMatch(member -> member.healthy() && !member.learner()));
     for (NodeSpec node : spec.nodes()) {
       facts
           .host(node.name())

@@ -63,8 +63,6 @@ public final class ExpectedRemovals {
                     // a hosts block does not tell the role, a member does
                     members.isEmpty() ? last : as(Role.MASTER, last),
                     Cause.REMOVED,
-                    Optional.empty(),
-                    Optional.empty(),
                     api.node(spec.kubernetesName(last)).isPresent(),
                     members));
           } else {
@@ -100,14 +98,7 @@ public final class ExpectedRemovals {
     if (!isItsMachine) {
       return kube.isEmpty() && members.isEmpty()
           ? Optional.empty()
-          : Optional.of(
-              new NodeRemoval(
-                  last,
-                  Cause.REPLACED,
-                  Optional.empty(),
-                  Optional.empty(),
-                  kube.isPresent(),
-                  members));
+          : Optional.of(new NodeRemoval(last, Cause.REPLACED, kube.isPresent(), members));
     }
     // A Node stays Ready for a while after a reset.
     boolean isWell =

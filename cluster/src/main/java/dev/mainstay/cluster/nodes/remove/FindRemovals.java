@@ -79,13 +79,7 @@ public record FindRemovals(Observe observe, Map<NodeName, SshSpec> logins, Set<S
     for (NodeRemoval known : ExpectedRemovals.of(spec, now, replaced, notes)) {
       NodeRemoval removal =
           isRetired(known)
-              ? new NodeRemoval(
-                  known.node(),
-                  known.cause(),
-                  Optional.empty(),
-                  Optional.empty(),
-                  false,
-                  known.memberIds())
+              ? new NodeRemoval(known.node(), known.cause(), false, known.memberIds())
               : known.withHostOf(looked);
       refuseTheLiving(spec, now, removal);
       if (!removal.isForgotten()) {
@@ -157,9 +151,7 @@ public record FindRemovals(Observe observe, Map<NodeName, SshSpec> logins, Set<S
                         && member.healthy()
                         && !member.learner())
             : removal.mayBeAlive()
-                && api.node(spec.kubernetesName(removal.node()))
-                    .map(ClusterApi.KubeNode::ready)
-                    .orElse(false);
+                && facts.kubeNodeMatches(spec, removal.node(), ClusterApi.KubeNode::ready);
     if (lives) {
       throw new Failure.Unreachable(
           NodeError.REMOVED_NODE_STILL_RUNNING,
@@ -291,10 +283,8 @@ public record FindRemovals(Observe observe, Map<NodeName, SshSpec> logins, Set<S
   static boolean wasReset(
       ClusterSpec spec, ClusterFacts facts, NodeRemoval expected, HostFacts host) {
     return host.stage() == Stage.EMPTY
-        && facts
-            .kubeNode(spec, expected.node())
-            .map(node -> node.machineId().equals(host.machine().machineId()))
-            .orElse(false);
+        && facts.kubeNodeMatches(
+            spec, expected.node(), node -> node.machineId().equals(host.machine().machineId()));
   }
 
   /** The cluster ids on provisioned hosts of the file: one, unless something is wrong. */

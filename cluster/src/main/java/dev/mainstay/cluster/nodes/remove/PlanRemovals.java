@@ -440,7 +440,7 @@ public final class PlanRemovals {
 
     List<Step<Action>> steps = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
-      boolean drained = facts.kubeNode(spec, node).map(ClusterApi.KubeNode::drained).orElse(false);
+      boolean drained = facts.kubeNodeMatches(spec, node, ClusterApi.KubeNode::drained);
       boolean retired = facts.hostMatches(node, host -> host.traces().isRetired());
       if (!facts.isLeaving(node) && (drained || retired)) {
         steps.add(

@@ -81,8 +81,7 @@ public record LostFiles(NodeSpec node, List<String> restorable, List<String> oth
     // Without the API, an unreachable master may have continued alone after a recovery.
     boolean mayStart =
         host.traces().paths().contains(HostFacts.Traces.ETCD_DATA)
-            && (facts.api().isPresent()
-                || facts.reachable(spec.masters()).size() == spec.masters().size());
+            && (facts.api().isPresent() || facts.uninspected(spec.masters()).isEmpty());
     return host.runtime().setup().copies().contains(file)
         && (mayStart || !file.startsWith(MANIFESTS));
   }

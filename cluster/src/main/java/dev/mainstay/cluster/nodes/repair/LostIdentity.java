@@ -73,9 +73,9 @@ public final class LostIdentity {
             .flatMap(recorded -> recorded.node(node.name()))
             .filter(before -> before.role() == node.role())
             .isPresent()
-        && facts
-            .kubeNode(spec, node)
-            .filter(seen -> seen.ready() && seen.machineId().equals(host.machine().machineId()))
-            .isPresent();
+        && facts.kubeNodeMatches(
+            spec,
+            node,
+            seen -> seen.ready() && seen.machineId().equals(host.machine().machineId()));
   }
 }

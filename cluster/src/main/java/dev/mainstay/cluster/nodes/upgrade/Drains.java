@@ -38,29 +38,23 @@ record Drains(ClusterSpec spec, ClusterFacts facts, Duration timeout) {
    * @param counting the taints that are looked at
    */
   private boolean takesPods(NodeSpec node, Predicate<String> counting) {
-    return facts
-        .kubeNode(spec, node)
-        .filter(seen ->
-            seen.marks().taints().stream()
-                .flatMap(List::stream)
-                .filter(counting)
-                .noneMatch(Drains::keepsPodsOff))
-        .isPresent();
+    return facts.kubeNodeMatches(
+        spec, node, seen -> taints(seen).stream().filter(counting).noneMatch(Drains::keepsPodsOff));
   }
 
   /** Whether {@code node} has that taint of its owner, too: its pods are no strangers to it. */
   private boolean isSharedBy(NodeSpec node, String taint) {
     return isByOwner(taint)
-        && facts
-            .kubeNode(spec, node)
-            .flatMap(seen -> seen.marks().taints())
-            .filter(taints -> taints.contains(taint))
-            .isPresent();
+        && facts.kubeNodeMatches(spec, node, seen -> taints(seen).contains(taint));
   }
 
   /** Whether a run that broke off had begun to empty {@code node}, which takes pods again later. */
   private boolean isBeingEmptied(NodeSpec node) {
-    return facts.kubeNode(spec, node).filter(ClusterApi.KubeNode::drained).isPresent();
+    return facts.kubeNodeMatches(spec, node, ClusterApi.KubeNode::drained);
+  }
+
+  private static List<String> taints(ClusterApi.KubeNode node) {
+    return node.marks().taints().orElse(List.of());
   }
 
   /** A node that is cordoned or was not ready for a moment may be full of pods. */

@@ -120,8 +120,7 @@ public final class PlanUpgrade {
    */
   public void refuseWithoutAllMasters() {
     String silent =
-        spec.masters().stream()
-            .filter(master -> facts.host(master.name()).isEmpty())
+        facts.uninspected(spec.masters()).stream()
             .filter(master -> changesMasters() || !isUpgraded(master))
             .map(master -> master.name().value())
             .collect(Collectors.joining(", "));
