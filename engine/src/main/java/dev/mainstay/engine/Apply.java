@@ -1,5 +1,7 @@
 package dev.mainstay.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.engine.StepResult.Outcome;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GeneralError;
@@ -12,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -54,7 +55,6 @@ public final class Apply<A> {
   private final StopSignal stop;
   private final Semaphore window;
   private final LongSupplier nanoTime;
-  private final ReentrantLock telling = new ReentrantLock();
   private volatile Optional<Failure> unheard = Optional.empty();
 
   /**
@@ -89,12 +89,10 @@ public final class Apply<A> {
   public Map<Step<A>, StepResult> run(Plan<A> plan) throws InterruptedException {
     Map<String, CompletableFuture<StepResult>> results = new LinkedHashMap<>();
     for (Step<A> step : plan.steps()) {
-      results.put(step.id(), new CompletableFuture<>());
-    }
-    for (Step<A> step : plan.steps()) {
       Map<String, CompletableFuture<StepResult>> before = new LinkedHashMap<>();
-      step.after().stream().sorted().forEach(id -> before.put(id, future(results, id)));
-      CompletableFuture<StepResult> result = future(results, step.id());
+      step.after().stream().sorted().forEach(id -> before.put(id, requireNonNull(results.get(id))));
+      CompletableFuture<StepResult> result = new CompletableFuture<>();
+      results.put(step.id(), result);
       Thread.ofVirtual()
           .name(step.id())
           .start(() -> {
@@ -109,7 +107,7 @@ public final class Apply<A> {
     List<CompletionException> broken = new ArrayList<>();
     for (Step<A> step : plan.steps()) {
       try {
-        ended.put(step, future(results, step.id()).join());
+        ended.put(step, requireNonNull(results.get(step.id())).join());
       } catch (CompletionException bug) {
         broken.add(bug); // thrown once no step runs any more
       }
@@ -176,36 +174,22 @@ public final class Apply<A> {
    * A listener that fails, as a journal on a full disk does, ends no step and keeps no other
    * listener from the news; but nothing more is begun that it could not be told of.
    */
-  private void tell(Consumer<RunListener<A>> news) {
-    telling.lock();
-    try {
-      for (RunListener<A> listener : listeners) {
-        try {
-          news.accept(listener);
-        } catch (RuntimeException failed) {
-          if (unheard.isEmpty()) {
-            unheard =
-                Optional.of(
-                    failed instanceof Failure failure
-                        ? failure
-                        : new Failure.Failed(
-                            GeneralError.INTERNAL_ERROR,
-                            "reporting the progress of the run failed: " + failed,
-                            "Run the same command again."));
-          }
+  private synchronized void tell(Consumer<RunListener<A>> news) {
+    for (RunListener<A> listener : listeners) {
+      try {
+        news.accept(listener);
+      } catch (RuntimeException failed) {
+        if (unheard.isEmpty()) {
+          unheard =
+              Optional.of(
+                  failed instanceof Failure failure
+                      ? failure
+                      : new Failure.Failed(
+                          GeneralError.INTERNAL_ERROR,
+                          "reporting the progress of the run failed: " + failed,
+                          "Run the same command again."));
         }
       }
-    } finally {
-      telling.unlock();
     }
-  }
-
-  private static CompletableFuture<StepResult> future(
-      Map<String, CompletableFuture<StepResult>> results, String id) {
-    CompletableFuture<StepResult> future = results.get(id);
-    if (future == null) {
-      throw new IllegalArgumentException("no step is called " + id);
-    }
-    return future;
   }
 }

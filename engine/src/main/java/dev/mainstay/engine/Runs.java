@@ -84,10 +84,9 @@ public record Runs(Path folder) {
 
   /** The run called {@code id}, or the last one for {@code "last"}. */
   public Optional<Run> find(String id) {
-    List<Run> runs = list();
-    return id.equals("last")
-        ? runs.isEmpty() ? Optional.empty() : Optional.of(runs.getLast())
-        : runs.stream().filter(run -> run.id().equals(id)).findFirst();
+    return list().reversed().stream()
+        .filter(run -> id.equals("last") || run.id().equals(id))
+        .findFirst();
   }
 
   /** How long steps that changed something took in the runs so far: medians, by kind of step. */
