@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -75,6 +76,18 @@ public final class FanOut {
   public static <T, R> List<R> map(Collection<T> items, Task<T, R> task)
       throws InterruptedException {
     return map(items, WINDOW, task);
+  }
+
+  /** The result of the first task that succeeds, if any does. The others are interrupted. */
+  public static <T, R> Optional<R> first(Collection<T> items, Task<T, R> task)
+      throws InterruptedException {
+    List<Callable<R>> calls =
+        items.stream().<Callable<R>>map(item -> () -> task.apply(item)).toList();
+    try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+      return calls.isEmpty() ? Optional.empty() : Optional.of(executor.invokeAny(calls));
+    } catch (ExecutionException _) {
+      return Optional.empty();
+    }
   }
 
   /** The results that are present, in the items' order. */

@@ -158,6 +158,10 @@ public record Inventory(
     return servers.stream().filter(member::runsOn).findFirst();
   }
 
+  public boolean hasMember(NodeName name) {
+    return members.stream().map(Member::name).anyMatch(name::equals);
+  }
+
   /** Release 0.2.0 has stored no server IDs, but an earlier inventory may have seen the server. */
   Member withServerId(Member member) {
     String serverId =
@@ -188,8 +192,8 @@ public record Inventory(
 
   public boolean knows(NodeName name) {
     return unreachable.contains(name)
-        || Stream.concat(members.stream().map(Member::name), servers.stream().map(Labels::node))
-            .anyMatch(name::equals);
+        || hasMember(name)
+        || servers.stream().map(Labels::node).anyMatch(name::equals);
   }
 
   /** Whether {@code name} belongs to a group whose numbers have reached it. */

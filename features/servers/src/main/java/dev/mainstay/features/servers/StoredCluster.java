@@ -1,6 +1,7 @@
 package dev.mainstay.features.servers;
 
 import dev.mainstay.cluster.stored.RecallDescription;
+import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -11,10 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /** The stored configuration, as one master has provided it. */
 public record StoredCluster(NodeSpec master, String clusterId, ClusterSpec spec) {
@@ -33,18 +30,7 @@ public record StoredCluster(NodeSpec master, String clusterId, ClusterSpec spec)
   /** The first response counts, so a dead master causes no delay. */
   static Optional<StoredCluster> ofAny(ClusterSpec file, Hosts hosts, List<NodeSpec> masters)
       throws InterruptedException {
-    if (masters.isEmpty()) {
-      return Optional.empty();
-    }
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      return Optional.of(
-          threads.invokeAny(
-              masters.stream()
-                  .<Callable<StoredCluster>>map(master -> () -> of(file, hosts, master))
-                  .toList()));
-    } catch (ExecutionException _) {
-      return Optional.empty();
-    }
+    return FanOut.first(masters, master -> of(file, hosts, master));
   }
 
   /** What a machine can remember after its user has named this master. */

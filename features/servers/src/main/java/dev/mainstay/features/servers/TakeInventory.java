@@ -168,9 +168,7 @@ public record TakeInventory(
             .map(Member::of)
             .filter(member ->
                 !retired.contains(member.name().value())
-                    && inventory.members().stream()
-                        .map(Member::name)
-                        .noneMatch(member.name()::equals)
+                    && !inventory.hasMember(member.name())
                     && NodeGroups.isInGroup(file, member.name())
                     && (!gone.isEmpty() || inventory.hasUsed(file, member.name())))
             .toList();

@@ -2,6 +2,7 @@ package dev.mainstay.features.servers.logins;
 
 import dev.mainstay.cluster.remote.KeyedLines;
 import dev.mainstay.cluster.remote.RemoteScripts;
+import dev.mainstay.engine.FanOut;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterHome;
@@ -16,10 +17,6 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /**
  * Compares {@code provider.allow} with the address that this machine logs in from. Only a server
@@ -62,17 +59,12 @@ public record LoginSource(Hosts hosts, ClusterHome home) {
 
   /** The first response counts, so a dead server causes no delay. */
   private Optional<Address> query(ClusterSpec current) throws InterruptedException {
-    List<Callable<Address>> queries =
+    return FanOut.first(
         current.nodes().stream()
             .filter(node -> node.hasMachine() && NodeGroups.isInGroup(current, node.name()))
             .limit(SERVERS_QUERIED)
-            .<Callable<Address>>map(node -> () -> seenBy(node).orElseThrow())
-            .toList();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      return queries.isEmpty() ? Optional.empty() : Optional.of(threads.invokeAny(queries));
-    } catch (ExecutionException _) {
-      return Optional.empty();
-    }
+            .toList(),
+        node -> seenBy(node).orElseThrow());
   }
 
   private Optional<Address> seenBy(NodeSpec node) throws InterruptedException {

@@ -7,7 +7,6 @@ import dev.mainstay.features.servers.providers.LoadBalancer;
 import dev.mainstay.features.servers.providers.LoadBalancers;
 import dev.mainstay.features.servers.providers.Offer;
 import dev.mainstay.features.servers.providers.Server;
-import dev.mainstay.model.Address;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.IngressSpec;
 import java.util.Comparator;
@@ -70,7 +69,7 @@ record HetznerLoadBalancers(HetznerApi api, Cidr network) implements LoadBalance
       return;
     }
     JsonNode found = existing.getFirst();
-    if (sources(found).isEmpty()) {
+    if (HetznerProvider.addressesIn(network, found).isEmpty()) {
       act(text(found, "id"), "attach_to_network", Map.of("network", shared.required("networks")));
     }
     for (int port : order.ports()) {
@@ -140,15 +139,6 @@ record HetznerLoadBalancers(HetznerApi api, Cidr network) implements LoadBalance
         .findFirst();
   }
 
-  private List<String> sources(JsonNode balancer) {
-    return balancer
-        .path("private_net")
-        .valueStream()
-        .map(attached -> text(attached, "ip"))
-        .filter(ip -> Address.parse(ip).filter(network::contains).isPresent())
-        .toList();
-  }
-
   private static String detail(JsonNode target) {
     return target
         .path("health_status")
@@ -187,7 +177,7 @@ record HetznerLoadBalancers(HetznerApi api, Cidr network) implements LoadBalance
             .map(family -> text(found, "public_net/" + family + "/ip"))
             .filter(ip -> !ip.isEmpty())
             .toList(),
-        sources(found),
+        HetznerProvider.addressesIn(network, found),
         targets,
         details,
         IngressSpec.PORTS.stream()

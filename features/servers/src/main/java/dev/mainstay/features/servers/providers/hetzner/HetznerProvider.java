@@ -345,26 +345,27 @@ public final class HetznerProvider implements Provider {
         + text(object, object.hasNonNull("name") ? "name" : "id");
   }
 
+  /** The private addresses of a server or a load balancer. A user may attach further networks. */
+  static List<String> addressesIn(Cidr network, JsonNode object) {
+    return object
+        .path("private_net")
+        .valueStream()
+        .map(attached -> text(attached, "ip"))
+        .filter(ip -> Address.parse(ip).filter(network::contains).isPresent())
+        .toList();
+  }
+
   private Server server(JsonNode server) {
     if (!server.path("id").isIntegralNumber()) {
       throw ProviderFailures.unavailable("its response has no server");
     }
-    // A user may attach further networks.
-    String address =
-        server
-            .path("private_net")
-            .valueStream()
-            .map(attached -> text(attached, "ip"))
-            .filter(ip -> Address.parse(ip).filter(network::contains).isPresent())
-            .findFirst()
-            .orElse("");
     return new Server(
         text(server, "id"),
         text(server, "name"),
         JsonApi.labels(server),
         text(server, "server_type/name"),
         text(server, "location/name"),
-        address,
+        addressesIn(network, server).stream().findFirst().orElse(""),
         text(server, "public_net/ipv4/ip"),
         text(server, "status"),
         "hcloud://" + text(server, "id"));
