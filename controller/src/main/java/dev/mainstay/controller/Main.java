@@ -1,7 +1,5 @@
 package dev.mainstay.controller;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.api.Kubernetes;
 import dev.mainstay.controller.fencing.FenceNode;
@@ -60,7 +58,7 @@ public final class Main {
               Map.of("program", "mainstay-controller", "java", Runtime.version().toString())));
       return;
     }
-    Main main = new Main(Json.read(arguments[0].getBytes(UTF_8), Settings.class));
+    Main main = new Main(Json.read(arguments[0], Settings.class));
     if (arguments.length == 4 && arguments[1].equals("fence")) {
       System.out.println(main.fence(arguments[2], arguments[3]).name());
     } else {

@@ -1,6 +1,5 @@
 package dev.mainstay.controller.acme;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -34,8 +33,7 @@ public record AcmeState(
   /** {@link #NONE} if someone has damaged the ConfigMap. */
   public static AcmeState of(JsonNode configMap) {
     try {
-      return Json.read(
-          configMap.path("data").path(KEY).asString("").getBytes(UTF_8), AcmeState.class);
+      return Json.read(configMap.path("data").path(KEY).asString(""), AcmeState.class);
     } catch (IllegalArgumentException damaged) {
       return NONE;
     }

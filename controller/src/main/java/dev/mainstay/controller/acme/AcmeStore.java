@@ -1,7 +1,5 @@
 package dev.mainstay.controller.acme;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.mainstay.controller.api.ApiException;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.http.NodeClient;
@@ -35,8 +33,7 @@ final class AcmeStore {
 
   Optional<AcmeSettings> settings() {
     return api.find(CORE + "configmaps/acme")
-        .map(found ->
-            Json.read(found.at("/data/settings").asString("").getBytes(UTF_8), AcmeSettings.class));
+        .map(found -> Json.read(found.at("/data/settings").asString(""), AcmeSettings.class));
   }
 
   AcmeState state() {

@@ -1,5 +1,7 @@
 package dev.mainstay.controller.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
@@ -21,6 +23,10 @@ public final class Json {
   /** Throws {@link IllegalArgumentException} if {@code json} is not a {@code type}. */
   public static <T> T read(byte[] json, Class<T> type) {
     return read(MAPPER, json, type);
+  }
+
+  public static <T> T read(String json, Class<T> type) {
+    return read(json.getBytes(UTF_8), type);
   }
 
   static <T> T read(JsonMapper mapper, byte[] json, Class<T> type, Class<?>... parameters) {

@@ -10,7 +10,11 @@ import java.util.stream.Stream;
 /** A pod. */
 public record Pod(Metadata metadata, Spec spec, PodStatus status) {
   /** Identifies a pod. A later pod with the same name has another UID. */
-  public record Ref(String namespace, String name, String uid) {}
+  public record Ref(String namespace, String name, String uid) {
+    public String path() {
+      return "/api/v1/namespaces/" + namespace + "/pods/" + name;
+    }
+  }
 
   /**
    * The parts of a pod's specification that decide where it can run. {@code nodeName} is empty
@@ -129,7 +133,7 @@ public record Pod(Metadata metadata, Spec spec, PodStatus status) {
   }
 
   public String path() {
-    return "/api/v1/namespaces/" + metadata.namespace() + "/pods/" + metadata.name();
+    return ref().path();
   }
 
   public Ref ref() {

@@ -104,7 +104,7 @@ public final class HttpKubernetes extends HttpNodeApi implements Kubernetes {
     unlessObsolete(
         patch(
             "change the status of a pod",
-            path(pod) + "/status",
+            pod.path() + "/status",
             STRATEGIC,
             status(pod.uid(), condition)));
   }
@@ -112,7 +112,7 @@ public final class HttpKubernetes extends HttpNodeApi implements Kubernetes {
   @Override
   public void delete(Pod.Ref pod) {
     String options = Json.write(Map.of("preconditions", Map.of("uid", pod.uid())));
-    unlessObsolete(new Request("delete a pod", "DELETE", path(pod), "json", options));
+    unlessObsolete(new Request("delete a pod", "DELETE", pod.path(), "json", options));
   }
 
   @Override
@@ -193,10 +193,6 @@ public final class HttpKubernetes extends HttpNodeApi implements Kubernetes {
     return GoJson.read(
         transport.send(patch("change the ConfigMap mainstay-fencing", FENCING, MERGE, change)),
         ConfigMap.class);
-  }
-
-  private static String path(Pod.Ref pod) {
-    return "/api/v1/namespaces/" + pod.namespace() + "/pods/" + pod.name();
   }
 
   private <T> List<T> list(String what, String path, Class<T> type) {

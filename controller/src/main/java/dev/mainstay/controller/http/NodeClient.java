@@ -54,12 +54,11 @@ public final class NodeClient {
 
   public void annotate(String path, String key, String value) {
     send(
-        new Transport.Request(
+        HttpNodeApi.patch(
             "annotate " + path,
-            "PATCH",
             path,
-            "merge-patch+json",
-            Json.write(Map.of("metadata", Map.of("annotations", Map.of(key, value))))));
+            HttpNodeApi.MERGE,
+            Map.of("metadata", Map.of("annotations", Map.of(key, value)))));
   }
 
   public JsonNode send(String method, String path, Object body) {

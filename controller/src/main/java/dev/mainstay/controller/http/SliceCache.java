@@ -62,8 +62,9 @@ final class SliceCache {
       for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
         Change change = GoJson.read(each.next().getBytes(UTF_8), Change.class);
         switch (change.type()) {
-          case "ADDED", "MODIFIED" -> current.put(key(change.object()), change.object());
-          case "DELETED" -> current.remove(key(change.object()));
+          case "ADDED", "MODIFIED" ->
+              current.put(change.object().metadata().qualifiedName(), change.object());
+          case "DELETED" -> current.remove(change.object().metadata().qualifiedName());
           case "BOOKMARK" -> {}
           default -> {
             // The API server no longer has the changes since that version.
@@ -83,13 +84,9 @@ final class SliceCache {
         PATH + "&limit=50",
         EndpointSlice.class,
         page -> {
-          page.items().forEach(slice -> listed.put(key(slice), slice));
+          page.items().forEach(slice -> listed.put(slice.metadata().qualifiedName(), slice));
           version = page.metadata().next().isEmpty() ? page.metadata().resourceVersion() : "";
         });
     return listed;
-  }
-
-  private static String key(EndpointSlice slice) {
-    return slice.metadata().namespace() + "/" + slice.metadata().name();
   }
 }

@@ -1,7 +1,5 @@
 package dev.mainstay.controller.volumes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.mainstay.controller.api.ApiException;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.http.NodeClient;
@@ -86,7 +84,7 @@ public final class BackupAgent {
   }
 
   public static void main(String[] arguments) throws InterruptedException {
-    AgentSettings settings = Json.read(arguments[0].getBytes(UTF_8), AgentSettings.class);
+    AgentSettings settings = Json.read(arguments[0], AgentSettings.class);
     try {
       new BackupAgent(settings, Stream.of(arguments).skip(1).toList()).run();
     } catch (ApiException | IllegalStateException | IOException failed) {

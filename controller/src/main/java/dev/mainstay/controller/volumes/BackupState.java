@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.volumes.copy.Obstacle;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -118,8 +117,7 @@ public record BackupState(
   /** The states by claim; empty if {@code text} is damaged. */
   public static Map<String, BackupState> parse(String text) {
     try {
-      return Objects.requireNonNullElse(
-          Json.read(text.getBytes(StandardCharsets.UTF_8), States.class).volumes(), Map.of());
+      return Objects.requireNonNullElse(Json.read(text, States.class).volumes(), Map.of());
     } catch (IllegalArgumentException damaged) {
       return Map.of();
     }

@@ -53,9 +53,7 @@ record Containers(List<Container> all, List<String> script) {
     for (JsonNode pod : pods) {
       List<String> names = volume.namesIn(pod);
       Map<String, Boolean> writes = new LinkedHashMap<>();
-      Stream.concat(
-              pod.at("/spec/containers").valueStream(),
-              pod.at("/spec/initContainers").valueStream())
+      specsIn(pod)
           .forEach(container ->
               container
                   .path("volumeMounts")
@@ -83,6 +81,11 @@ record Containers(List<Container> all, List<String> script) {
     return found;
   }
 
+  static Stream<JsonNode> specsIn(JsonNode pod) {
+    return Stream.concat(
+        pod.at("/spec/containers").valueStream(), pod.at("/spec/initContainers").valueStream());
+  }
+
   /**
    * Runs {@code command} in the container {@code name}, or in the first one if that is empty.
    *
@@ -102,10 +105,10 @@ record Containers(List<Container> all, List<String> script) {
     return out -> {
       String marker = UUID.randomUUID().toString();
 
+      List<String> exec =
+          List.of("exec", container.id(), "sh", "-c", DUMP, "mainstay", command, marker);
       Process process =
-          new ProcessBuilder(
-                  step("exec", container.id(), "sh", "-c", DUMP, "mainstay", command, marker))
-              .start();
+          new ProcessBuilder(Stream.concat(script.stream(), exec.stream()).toList()).start();
       CompletableFuture<byte[]> lastErrors =
           CompletableFuture.supplyAsync(
               () -> tail(process.getErrorStream()), Thread::startVirtualThread);
@@ -185,11 +188,5 @@ record Containers(List<Container> all, List<String> script) {
       System.arraycopy(buffer, released, buffer, 0, held);
     }
     return Arrays.equals(buffer, 0, held, marker, 0, marker.length) ? size : -1;
-  }
-
-  private String[] step(String name, String... arguments) {
-    return Stream.of(script, List.of(name), List.of(arguments))
-        .flatMap(List::stream)
-        .toArray(String[]::new);
   }
 }

@@ -43,9 +43,7 @@ record PodPause(List<String> ids, Duration limit, List<String> script) {
               .toList();
       ids.addAll(writers);
       // The probe of a sidecar may depend on a paused container.
-      Stream.concat(
-              pod.at("/spec/containers").valueStream(),
-              pod.at("/spec/initContainers").valueStream())
+      Containers.specsIn(pod)
           .flatMap(container -> PROBES.stream().filter(container::has).map(container::path))
           .filter(_ -> !writers.isEmpty())
           .forEach(probe -> limits.add(tolerance(probe)));

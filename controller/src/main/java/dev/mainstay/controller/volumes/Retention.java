@@ -52,7 +52,7 @@ public record Retention(int keep, int daily, int weekly) {
             .toList();
     List<Snapshot> series =
         Stream.concat(Stream.of(readable), earlier.stream())
-            .filter(one -> one.kind().isPresent() && hasSame(Snapshot.SERIES, one, readable))
+            .filter(one -> one.kind().isPresent() && one.hasSame(Snapshot.SERIES, readable))
             .toList();
     List<Snapshot> intact = series.stream().filter(one -> one.backup().isPresent()).toList();
     List<Snapshot> large = large(intact, accepted);
@@ -73,15 +73,11 @@ public record Retention(int keep, int daily, int weekly) {
    * another cluster fills a new one, and an empty directory starts a new series.
    */
   private static boolean isOwn(Snapshot one, Snapshot readable) {
-    return hasSame(Snapshot.CLAIM_UID, one, readable)
+    return one.hasSame(Snapshot.CLAIM_UID, readable)
         && (one.tag(Snapshot.CLUSTER).isEmpty()
-            ? hasSame(Snapshot.SERIES, one, readable)
+            ? one.hasSame(Snapshot.SERIES, readable)
                 && one.path().equals(readable.tag(Snapshot.DIRECTORY))
-            : hasSame(Snapshot.CLUSTER, one, readable));
-  }
-
-  private static boolean hasSame(String tag, Snapshot one, Snapshot other) {
-    return one.tag(tag).equals(other.tag(tag));
+            : one.hasSame(Snapshot.CLUSTER, readable));
   }
 
   /** {@code backups} are sorted from new to old. The newest one that is not live always stays. */

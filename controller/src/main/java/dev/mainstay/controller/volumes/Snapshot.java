@@ -1,7 +1,6 @@
 package dev.mainstay.controller.volumes;
 
 import dev.mainstay.controller.api.Json;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -50,7 +49,7 @@ public record Snapshot(
 
   /** Reads the output of {@code restic snapshots --json}, and sorts it from old to new. */
   public static List<Snapshot> parse(String json) {
-    return Json.read(json.getBytes(StandardCharsets.UTF_8), JsonNode.class)
+    return Json.read(json, JsonNode.class)
         .valueStream()
         .map(one ->
             new Snapshot(
@@ -74,6 +73,10 @@ public record Snapshot(
   /** Empty if it is not set. */
   public String tag(String key) {
     return tags.getOrDefault(key, "");
+  }
+
+  public boolean hasSame(String key, Snapshot other) {
+    return tag(key).equals(other.tag(key));
   }
 
   /** Empty if the snapshot is incomplete or damaged. */

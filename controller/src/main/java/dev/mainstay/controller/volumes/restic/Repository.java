@@ -214,8 +214,7 @@ public final class Repository {
   }
 
   private JsonNode snapshots() {
-    return Json.read(
-        restic.run("snapshots", "--json", "--no-lock").getBytes(UTF_8), JsonNode.class);
+    return Json.read(restic.run("snapshots", "--json", "--no-lock"), JsonNode.class);
   }
 
   private void salvage(List<String> packs) {

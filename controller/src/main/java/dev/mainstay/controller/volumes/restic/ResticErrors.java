@@ -1,7 +1,5 @@
 package dev.mainstay.controller.volumes.restic;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.mainstay.controller.api.Json;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -89,9 +87,7 @@ public final class ResticErrors {
   /** A missing node for any other line. */
   static JsonNode json(String line) {
     try {
-      return line.startsWith("{")
-          ? Json.read(line.getBytes(UTF_8), JsonNode.class)
-          : MissingNode.getInstance();
+      return line.startsWith("{") ? Json.read(line, JsonNode.class) : MissingNode.getInstance();
     } catch (IllegalArgumentException notJson) {
       return MissingNode.getInstance();
     }
