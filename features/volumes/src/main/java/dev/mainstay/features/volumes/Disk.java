@@ -34,12 +34,6 @@ public record Disk(String machine, String rsync, long room, List<Directory> dire
 
   /** Throws a {@link Failure} if the node cannot be inspected. */
   public static Disk query(
-      RemoteScripts remote, NodeSpec node, String parent, List<String> directories)
-      throws InterruptedException {
-    return query(remote, node, parent, directories, WHOLE);
-  }
-
-  private static Disk query(
       RemoteScripts remote,
       NodeSpec node,
       String parent,
@@ -70,7 +64,7 @@ public record Disk(String machine, String rsync, long room, List<Directory> dire
   /** The same if only the directories matter. */
   public static Disk query(RemoteScripts remote, NodeSpec node, List<String> directories)
       throws InterruptedException {
-    return query(remote, node, "/", directories);
+    return query(remote, node, "/", directories, WHOLE);
   }
 
   /** The bytes in the directory of each of {@code items} whose node responds in time. */

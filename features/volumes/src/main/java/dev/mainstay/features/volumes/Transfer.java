@@ -142,26 +142,23 @@ public record Transfer(
         items.stream()
             .map(item ->
                 new Item(
-                    PersistentVolumes.withoutState(item.volume()),
+                    item.volume(),
                     item.identity(),
                     parent + "/" + directoryName(item.old()) + "." + id,
                     item.origin()))
             .toList();
-    return new Transfer(
-        id,
-        now.getEpochSecond(),
-        kind,
-        Stage.COPYING,
-        items.getFirst().old().node(),
-        target,
-        false,
-        placed);
+    return begin(id, kind, target, placed, now);
   }
 
   /** A new transfer whose items name directories that exist on {@code target}. */
   public static Transfer toExisting(Kind kind, String target, List<Item> items, Instant now) {
+    return begin(newId(), kind, target, items, now);
+  }
+
+  private static Transfer begin(
+      String id, Kind kind, String target, List<Item> items, Instant now) {
     return new Transfer(
-        newId(),
+        id,
         now.getEpochSecond(),
         kind,
         Stage.COPYING,

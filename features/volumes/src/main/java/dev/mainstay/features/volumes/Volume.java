@@ -6,7 +6,6 @@ import dev.mainstay.controller.volumes.Backup;
 import dev.mainstay.controller.volumes.BackupState;
 import dev.mainstay.controller.volumes.ClaimOptions;
 import dev.mainstay.controller.volumes.LocalVolume;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -34,11 +33,7 @@ public record Volume(LocalVolume local, ClaimOptions options, BackupState backup
         .or(() -> {
           try {
             return Optional.of(
-                Json.read(
-                    local
-                        .annotation(PersistentVolumes.LAST_BACKUP)
-                        .getBytes(StandardCharsets.UTF_8),
-                    Backup.class));
+                Json.read(local.annotation(PersistentVolumes.LAST_BACKUP), Backup.class));
           } catch (IllegalArgumentException none) {
             return Optional.empty();
           }

@@ -138,6 +138,13 @@ public final class VolumeContext {
     return KubeClient.checking("the volumes", remote, masters).find(ApiRequest.get(path));
   }
 
+  /** Runs a script on the node called {@code node}, and returns its output. */
+  public String run(
+      String node, String doing, String script, List<String> arguments, Duration deadline)
+      throws InterruptedException {
+    return remote.run(require(node), doing, script, arguments, deadline);
+  }
+
   /**
    * Sends requests in order, and returns every status. They must be safe to repeat, because a
    * master that fails is replaced by a ready one.

@@ -1,5 +1,6 @@
 package dev.mainstay.features.volumes.backup;
 
+import dev.mainstay.cluster.etcd.bucket.Bucket;
 import dev.mainstay.cluster.etcd.bucket.BucketAccess;
 import dev.mainstay.cluster.facts.HostService;
 import dev.mainstay.cluster.pipeline.NodeFiles;
@@ -9,12 +10,14 @@ import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.volumes.AgentSettings;
 import dev.mainstay.controller.volumes.Retention;
 import dev.mainstay.features.volumes.VolumeError;
+import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.VolumeBackupSpec;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.ssh.Shell;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -119,5 +122,9 @@ public final class BackupFiles {
             .ca()
             .map(pem -> new HostFile(CA, "600", pem, HostFile.BYTES))
             .orElse(HostFile.absent(CA)));
+  }
+
+  static Bucket openBucket(BucketSpec spec) {
+    return new Bucket(new BucketAccess(spec, BUCKET_KEY), Clock.systemUTC());
   }
 }

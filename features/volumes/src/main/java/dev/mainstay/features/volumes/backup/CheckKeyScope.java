@@ -12,7 +12,6 @@ import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.VolumeBackupSpec;
-import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,8 +37,7 @@ record CheckKeyScope(PlanInput input) {
             volumes.bucket().secretKey(),
             etcd.get().region(),
             etcd.get().ca());
-    try (Bucket bucket =
-        new Bucket(new BucketAccess(asWorker, BackupFiles.BUCKET_KEY), Clock.systemUTC())) {
+    try (Bucket bucket = BackupFiles.openBucket(asWorker)) {
       if (!bucket.allowsDeletion()) {
         return List.of();
       }

@@ -3,7 +3,6 @@ package dev.mainstay.features.volumes.backup;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.etcd.bucket.Bucket;
-import dev.mainstay.cluster.etcd.bucket.BucketAccess;
 import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -25,7 +24,6 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.ssh.Output;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -115,14 +113,12 @@ public record VolumeBackups(VolumeContext context) {
     try {
       states.putAll(
           BackupState.parse(
-              context
-                  .remote()
-                  .run(
-                      context.require(ofNode.getFirst().node()),
-                      "backing up volumes",
-                      "volumes/backup/now",
-                      claims,
-                      Duration.ofDays(1))));
+              context.run(
+                  ofNode.getFirst().node(),
+                  "backing up volumes",
+                  "volumes/backup/now",
+                  claims,
+                  Duration.ofDays(1))));
       states.keySet().retainAll(claims);
     } catch (Failure failed) {
       claims.forEach(
@@ -155,8 +151,7 @@ public record VolumeBackups(VolumeContext context) {
 
   private List<ClaimName> claimsInBucket(List<Problem> problems) throws InterruptedException {
     BucketSpec spec = VolumeBackupKeys.of(context.spec()).orElseThrow().bucket();
-    try (Bucket bucket =
-        new Bucket(new BucketAccess(spec, BackupFiles.BUCKET_KEY), Clock.systemUTC())) {
+    try (Bucket bucket = BackupFiles.openBucket(spec)) {
       List<String> names = new ArrayList<>();
       for (String namespace : bucket.directories("")) {
         bucket

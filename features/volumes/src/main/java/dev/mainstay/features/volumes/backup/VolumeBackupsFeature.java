@@ -1,7 +1,6 @@
 package dev.mainstay.features.volumes.backup;
 
 import dev.mainstay.cluster.etcd.bucket.Bucket;
-import dev.mainstay.cluster.etcd.bucket.BucketAccess;
 import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.cluster.pipeline.ClusterState;
 import dev.mainstay.cluster.pipeline.Feature;
@@ -22,7 +21,6 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.VolumeBackupSpec;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.ssh.Hosts;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -113,8 +111,7 @@ public final class VolumeBackupsFeature implements Feature {
         new CheckPassword(
             backup.bucket().url().toString(),
             backup.password().reveal("volumes.backup.password", System.getenv()));
-    try (Bucket bucket =
-        new Bucket(new BucketAccess(backup.bucket(), BackupFiles.BUCKET_KEY), Clock.systemUTC())) {
+    try (Bucket bucket = BackupFiles.openBucket(backup.bucket())) {
       password.against(bucket);
       return List.of();
     } catch (Failure.Failed unusable) {

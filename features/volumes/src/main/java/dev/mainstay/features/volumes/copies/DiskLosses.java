@@ -10,7 +10,6 @@ import dev.mainstay.features.volumes.Transfer;
 import dev.mainstay.features.volumes.Volume;
 import dev.mainstay.features.volumes.VolumeContext;
 import dev.mainstay.features.volumes.disks.Directories;
-import dev.mainstay.features.volumes.disks.NodeDisks;
 import dev.mainstay.features.volumes.disks.VolumeDirectory;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.Failure;
@@ -19,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Mutable: one observation of the data on the nodes' disks that no object in the API shows. */
@@ -112,8 +110,7 @@ public final class DiskLosses {
 
   private static List<Loss> of(Inventory inventory, String node, NodeName name) {
     ClusterVolumes volumes = inventory.volumes();
-    Set<String> inspected =
-        inventory.disks().stream().map(NodeDisks::node).collect(Collectors.toSet());
+    Set<String> inspected = inventory.byNode().keySet();
     if (!inspected.contains(node)) {
       return volumes.bound().stream()
           .map(Volume::local)

@@ -105,22 +105,18 @@ public record Directories(VolumeContext context, String node) {
   }
 
   public void delete(List<String> paths) throws InterruptedException {
-    context
-        .remote()
-        .run(
-            context.require(node),
-            "deleting the unused copy of a volume",
-            "volumes/delete",
-            paths,
-            Duration.ofHours(12));
+    context.run(
+        node,
+        "deleting the unused copy of a volume",
+        "volumes/delete",
+        paths,
+        Duration.ofHours(12));
   }
 
   private void run(String doing, String script, List<String> arguments)
       throws InterruptedException {
     if (!arguments.isEmpty()) {
-      context
-          .remote()
-          .run(context.require(node), doing, script, arguments, StepContext.HOST_DEADLINE);
+      context.run(node, doing, script, arguments, StepContext.HOST_DEADLINE);
     }
   }
 }

@@ -129,10 +129,8 @@ public final class PlanMoves {
 
   private VolumePlan.Part move(List<ClaimName> claims, String source, List<String> candidates)
       throws InterruptedException {
-    Optional<Transfer> open =
-        claims.stream().flatMap(claim -> volumes.unfinished(claim).stream()).findFirst();
-    if (open.isPresent()) {
-      throw open.get().refusal(context.spec());
+    for (ClaimName claim : claims) {
+      Failure.throwIfPresent(volumes.unfinished(claim).map(open -> open.refusal(context.spec())));
     }
     List<Volume> group = claims.stream().map(volumes::require).toList();
     Disk disk = measure(source, group.stream().map(volume -> volume.local().path()).toList());

@@ -102,7 +102,8 @@ public final class ChooseTarget {
 
   private Optional<String> lackOfSpace(Need need, String node) throws InterruptedException {
     try {
-      Disk disk = Disk.query(context.remote(), context.require(node), parent, need.begun());
+      Disk disk =
+          Disk.query(context.remote(), context.require(node), parent, need.begun(), Disk.WHOLE);
       long room = Math.max(0, disk.room() + disk.bytes() - promised.getOrDefault(node, 0L));
       return Optional.of(
               "the data needs %s, but %s has room for %s"

@@ -110,12 +110,7 @@ public final class VolumesFeature implements Feature {
   @Override
   public List<PlanTask> tasks() {
     return List.of(
-        task(
-                Section.START,
-                REBIND,
-                steps -> repairs(steps, true),
-                VolumeReason.VOLUME_DAMAGED,
-                _ -> Set.of())
+        taskAtStart(REBIND, steps -> repairs(steps, true), VolumeReason.VOLUME_DAMAGED)
             .phase(
                 REBIND,
                 "bind claims to their data",
@@ -129,22 +124,12 @@ public final class VolumesFeature implements Feature {
                 VolumeReason.VOLUME_DAMAGED,
                 plan -> plan.draft().ids())
             .phase(REPAIR, "repair volumes"),
-        task(
-                Section.START,
-                RELEASE,
-                VolumeSteps::releases,
-                VolumeReason.VOLUME_ON_DEAD_NODE,
-                _ -> Set.of())
+        taskAtStart(RELEASE, VolumeSteps::releases, VolumeReason.VOLUME_ON_DEAD_NODE)
             .phase(
                 RELEASE,
                 "follow the annotations of volumes on dead nodes",
                 Milestone.VOLUMES_SAVED),
-        task(
-                Section.START,
-                PlanMoves.PHASE,
-                VolumeSteps::moves,
-                VolumeReason.VOLUME_ON_LEAVING_NODE,
-                _ -> Set.of())
+        taskAtStart(PlanMoves.PHASE, VolumeSteps::moves, VolumeReason.VOLUME_ON_LEAVING_NODE)
             .phase(PlanMoves.PHASE, PlanMoves.TITLE, Milestone.VOLUMES_SAVED),
         task(
                 Section.SPARES,
@@ -167,6 +152,11 @@ public final class VolumesFeature implements Feature {
         .filter(repair -> repair.isUrgent() == areUrgent)
         .map(Repair::part)
         .toList();
+  }
+
+  private static PlanTask taskAtStart(
+      String phase, Function<VolumeSteps, List<VolumePlan.Part>> parts, VolumeReason reason) {
+    return task(Section.START, phase, parts, reason, _ -> Set.of());
   }
 
   private static PlanTask task(

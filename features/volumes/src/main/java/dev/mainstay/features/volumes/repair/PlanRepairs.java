@@ -16,7 +16,6 @@ import dev.mainstay.features.volumes.VolumeError;
 import dev.mainstay.features.volumes.VolumePlan;
 import dev.mainstay.features.volumes.copies.Copy;
 import dev.mainstay.features.volumes.copies.Inventory;
-import dev.mainstay.features.volumes.disks.NodeDisks;
 import dev.mainstay.features.volumes.disks.VolumeDirectory;
 import dev.mainstay.features.volumes.transfer.FollowData;
 import dev.mainstay.model.Message;
@@ -31,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /**
@@ -50,8 +48,7 @@ public record PlanRepairs(VolumeContext context, Inventory inventory, Duration t
   public VolumePlan afterRestore() {
     List<VolumePlan.Part> parts =
         new ArrayList<>(new FindData(inventory, true).all().stream().map(this::follow).toList());
-    Set<String> responding =
-        inventory.disks().stream().map(NodeDisks::node).collect(Collectors.toSet());
+    Set<String> responding = inventory.byNode().keySet();
     inventory.copies().stream()
         .filter(copy -> copy.directory().isEmpty() && responding.contains(copy.node()))
         .forEach(copy ->

@@ -52,29 +52,34 @@ public final class ChooseSnapshot {
     List<Snapshot> past = prefer(matches, isPast);
     Optional<Snapshot> parallel = history.isOwn(latest) ? Optional.empty() : parallel(past, latest);
     if (parallel.isPresent()) {
-      throw new Failure.Refused(
-          VolumeError.VOLUME_BACKUP_AMBIGUOUS,
-          claim.toString(),
-          "its backups "
-              + describe(parallel.get().backup().orElseThrow())
-              + " and "
-              + describe(latest.backup().orElseThrow())
-              + " are from two other clusters that ran at the same time",
+      throw ambiguous(
+          claim,
+          parallel.get(),
+          latest,
+          "are from two other clusters that ran at the same time",
           "Nothing was changed. Choose one with `--backup ID`.");
     }
     Optional<Snapshot> unrelated = isLatest(choice) ? unrelated(past, latest) : Optional.empty();
     if (unrelated.isPresent()) {
-      throw new Failure.Refused(
-          VolumeError.VOLUME_BACKUP_AMBIGUOUS,
-          claim.toString(),
-          "its backups "
-              + describe(unrelated.get().backup().orElseThrow())
-              + " and "
-              + describe(latest.backup().orElseThrow())
-              + " have unrelated data, because the volume has once started empty",
+      throw ambiguous(
+          claim,
+          unrelated.get(),
+          latest,
+          "have unrelated data, because the volume has once started empty",
           "Nothing was changed. Choose one with `--backup ID`, or pass a time to `--backup`.");
     }
     return latest;
+  }
+
+  private static Failure ambiguous(
+      ClaimName claim, Snapshot one, Snapshot other, String why, String advice) {
+    return new Failure.Refused(
+        VolumeError.VOLUME_BACKUP_AMBIGUOUS,
+        claim.toString(),
+        "its backups %s and %s %s"
+            .formatted(
+                describe(one.backup().orElseThrow()), describe(other.backup().orElseThrow()), why),
+        advice);
   }
 
   private static List<Snapshot> prefer(List<Snapshot> backups, Predicate<Snapshot> isBetter) {
@@ -87,7 +92,7 @@ public final class ChooseSnapshot {
   private static Optional<Snapshot> parallel(List<Snapshot> backups, Snapshot latest) {
     Instant begun = firstWithSame(Snapshot.CLUSTER, backups, latest);
     return backups.reversed().stream()
-        .filter(one -> !hasSame(Snapshot.CLUSTER, one, latest) && one.time().isAfter(begun))
+        .filter(one -> !one.hasSame(Snapshot.CLUSTER, latest) && one.time().isAfter(begun))
         .findFirst();
   }
 
@@ -103,21 +108,13 @@ public final class ChooseSnapshot {
         .filter(last -> firstWithSame(Snapshot.SERIES, backups, last).isBefore(begun))
         .filter(last ->
             last.time().isBefore(begun)
-                || hasSame(Snapshot.CLUSTER, last, latest)
-                || hasSame(Snapshot.CLAIM_UID, last, latest))
+                || last.hasSame(Snapshot.CLUSTER, latest)
+                || last.hasSame(Snapshot.CLAIM_UID, latest))
         .findFirst();
   }
 
   private static Instant firstWithSame(String tag, List<Snapshot> backups, Snapshot other) {
-    return backups.stream()
-        .filter(one -> hasSame(tag, one, other))
-        .findFirst()
-        .orElse(other)
-        .time();
-  }
-
-  private static boolean hasSame(String tag, Snapshot one, Snapshot other) {
-    return one.tag(tag).equals(other.tag(tag));
+    return backups.stream().filter(one -> one.hasSame(tag, other)).findFirst().orElse(other).time();
   }
 
   private static boolean isLatest(String choice) {

@@ -31,14 +31,12 @@ public record RestoreVolumes(Transfer transfer, Duration timeout) implements Tra
               ? ""
               : origin.path().replaceFirst("/[^/]*$", "");
       try {
-        context
-            .remote()
-            .run(
-                context.require(transfer.target()),
-                "restoring a volume",
-                "volumes/backup/restore",
-                List.of(origin.claim(), origin.backup().id(), item.directory(), parent),
-                Duration.ofDays(1));
+        context.run(
+            transfer.target(),
+            "restoring a volume",
+            "volumes/backup/restore",
+            List.of(origin.claim(), origin.backup().id(), item.directory(), parent),
+            Duration.ofDays(1));
       } catch (Failure.Failed failed) {
         throw new Failure.Failed(
             VolumeError.VOLUME_TRANSFER_FAILED,
