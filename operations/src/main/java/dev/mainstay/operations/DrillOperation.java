@@ -19,6 +19,7 @@ import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Injects a fault into a healthy cluster, reverts it, and measures the effect on every node. */
 public record DrillOperation(ManagedCluster cluster) {
@@ -48,17 +49,11 @@ public record DrillOperation(ManagedCluster cluster) {
    */
   public DrillReport run(Drill drill, RunDrill.Listener listener, StopSignal stop)
       throws InterruptedException {
-    try (Hosts hosts = cluster.connect();
-        ClusterLock lock = cluster.lock(hosts)) {
-      StopSignal guarded = guardedBy(lock, stop);
-      return new SharedHistory(cluster)
-          .record(
-              hosts,
-              "drill",
-              drill.word(),
-              () -> new RunDrill(hosts, cluster.clock()).run(drill, listener, guarded),
-              report -> outcome(report.broken(), stop));
-    }
+    return record(
+        drill.word(),
+        stop,
+        (hosts, guarded) -> new RunDrill(hosts, cluster.clock()).run(drill, listener, guarded),
+        DrillReport::broken);
   }
 
   /** Like {@link #plan}, for the drill that disconnects any one node. */
@@ -73,30 +68,33 @@ public record DrillOperation(ManagedCluster cluster) {
   /** Like {@link #run}, for the drill that disconnects any one node. */
   public NodeDownReport runNodeDown(NodeDownPlan plan, RunDrill.Listener listener, StopSignal stop)
       throws InterruptedException {
+    return record(
+        "node-down",
+        stop,
+        (hosts, guarded) -> new NodeDownDrill(hosts, cluster.clock()).run(plan, listener, guarded),
+        NodeDownReport::broken);
+  }
+
+  private interface Work<T> {
+    T run(Hosts hosts, StopSignal guarded) throws InterruptedException;
+  }
+
+  /** Runs a drill under the cluster lock, and adds it to the shared history. */
+  private <T> T record(
+      String fault, StopSignal stop, Work<T> drill, Function<T, List<Failure>> broken)
+      throws InterruptedException {
     try (Hosts hosts = cluster.connect();
         ClusterLock lock = cluster.lock(hosts)) {
-      StopSignal guarded = guardedBy(lock, stop);
+      lock.requireMajority();
+      StopSignal guarded = new StopSignal(lock::lost);
+      stop.forwardTo(guarded);
       return new SharedHistory(cluster)
           .record(
               hosts,
               "drill",
-              "node-down",
-              () -> new NodeDownDrill(hosts, cluster.clock()).run(plan, listener, guarded),
-              report -> outcome(report.broken(), stop));
+              fault,
+              () -> drill.run(hosts, guarded),
+              report -> PlanResult.Outcome.of(broken.apply(report).isEmpty(), stop));
     }
-  }
-
-  private static StopSignal guardedBy(ClusterLock lock, StopSignal stop)
-      throws InterruptedException {
-    lock.requireMajority();
-    StopSignal guarded = new StopSignal(lock::lost);
-    stop.forwardTo(guarded);
-    return guarded;
-  }
-
-  private static PlanResult.Outcome outcome(List<Failure> broken, StopSignal stop) {
-    return broken.isEmpty()
-        ? PlanResult.Outcome.DONE
-        : stop.isRequested() ? PlanResult.Outcome.INTERRUPTED : PlanResult.Outcome.FAILED;
   }
 }

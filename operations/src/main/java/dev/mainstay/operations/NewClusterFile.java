@@ -21,15 +21,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** A cluster file that does not exist yet, and the files beside it. Nothing is ever overwritten. */
-final class NewClusterFile {
-  private final Path file;
-
+record NewClusterFile(Path file) {
   /** Throws {@link Failure.Failed} if {@code file} exists. */
-  NewClusterFile(Path file) {
+  NewClusterFile {
     if (Files.exists(file)) {
       throw exists(file);
     }
-    this.file = file;
   }
 
   /** Work that needs a private temporary directory. */

@@ -170,10 +170,7 @@ final class TaskRun implements Round {
   }
 
   private PreparedPlan described(PreparedPlan plan) {
-    return new PreparedPlan(
-        plan.proposal(),
-        Map.of(PlanRunner.CHANGES, Change.describe(plans.task().changes())),
-        plan.work());
+    return plan.with(Map.of(PlanRunner.CHANGES, Change.describe(plans.task().changes())));
   }
 
   private void start() throws InterruptedException {

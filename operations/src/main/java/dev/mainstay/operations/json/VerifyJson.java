@@ -23,7 +23,7 @@ public record VerifyJson(
     return new VerifyJson(
         verification.spec().name().value(),
         verification.passed(),
-        verification.duration().toMillis() / 1000.0,
+        Json.seconds(verification.duration()),
         verification.results().stream()
             .map(one ->
                 new Entry(

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.changes.ProveCertificates;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Step;
 import dev.mainstay.engine.StepResult;
+import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.SuggestedCommand;
 import dev.mainstay.model.Worded;
@@ -32,7 +33,15 @@ public record PlanResult(
     DONE,
     FAILED,
     INTERRUPTED,
-    DECLINED
+    DECLINED;
+
+    /** The outcome of work that has started. */
+    public static Outcome of(boolean isDone, StopSignal stop) {
+      if (isDone) {
+        return DONE;
+      }
+      return stop.isRequested() ? INTERRUPTED : FAILED;
+    }
   }
 
   static PlanResult withoutSteps(Proposal proposal, Outcome outcome) {

@@ -44,4 +44,8 @@ public record PreparedPlan(Proposal proposal, Map<String, String> facts, Work wo
         proposal,
         (listeners, stop) -> new Apply<>(runner.apply(stop), listeners, stop).run(proposal.plan()));
   }
+
+  public PreparedPlan with(Map<String, String> otherFacts) {
+    return new PreparedPlan(proposal, otherFacts, work);
+  }
 }

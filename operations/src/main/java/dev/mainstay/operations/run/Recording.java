@@ -35,10 +35,7 @@ record Recording(
   }
 
   PlanResult end(ApplyChanges.Result result, StopSignal stop) {
-    PlanResult.Outcome outcome =
-        result.isDone()
-            ? PlanResult.Outcome.DONE
-            : stop.isRequested() ? PlanResult.Outcome.INTERRUPTED : PlanResult.Outcome.FAILED;
+    PlanResult.Outcome outcome = PlanResult.Outcome.of(result.isDone(), stop);
     try {
       journal.end(outcome.word());
     } catch (Failure unwritable) {

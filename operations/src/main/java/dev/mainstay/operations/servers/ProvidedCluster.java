@@ -3,7 +3,6 @@ package dev.mainstay.operations.servers;
 import dev.mainstay.cluster.nodes.remove.KnownLogins;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.features.servers.Inventory;
-import dev.mainstay.features.servers.Member;
 import dev.mainstay.features.servers.OwnLoadBalancer;
 import dev.mainstay.features.servers.OwnServers;
 import dev.mainstay.features.servers.Prices;
@@ -39,7 +38,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -225,12 +223,11 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
   /** A node that leaves is no longer in the configuration, but must be reached once more. */
   public void rememberLogins(Inventory inventory) {
     ClusterSpec file = file();
-    Set<NodeName> names =
-        inventory.members().stream().map(Member::name).collect(Collectors.toSet());
     List<NodeSpec> nodes =
         Stream.concat(
                 inventory.members().stream(),
-                inventory.readyServers().stream().filter(other -> !names.contains(other.name())))
+                inventory.readyServers().stream()
+                    .filter(other -> !inventory.hasMember(other.name())))
             .filter(member -> file.machine(member.name()).filter(NodeSpec::hasMachine).isEmpty())
             .map(member -> member.in(file))
             .toList();

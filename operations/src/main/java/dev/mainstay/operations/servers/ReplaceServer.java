@@ -197,7 +197,7 @@ record ReplaceServer(FindServerChanges finder, ServerSteps steps, Replacement re
 
   private Inventory confirmedInventory() throws InterruptedException {
     Inventory inventory = finder.provided().confirmedInventory();
-    if (inventory.members().stream().map(Member::name).noneMatch(replacement.node()::equals)) {
+    if (!inventory.hasMember(replacement.node())) {
       throw changed(replacement.node() + " has left");
     }
     return inventory;

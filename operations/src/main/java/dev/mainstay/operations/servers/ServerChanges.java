@@ -79,16 +79,17 @@ record ServerChanges(
   }
 
   HeldRemovals held() {
-    return new HeldRemovals(
-        gate,
+    return held(
         wanted
             .removals()
             .filter(one ->
                 inventory.state() == State.RUNNING
                     && (isMember(one) || gate.consent().named().contains(one.node())))
-            .toList(),
-        steps,
-        request().arguments());
+            .toList());
+  }
+
+  private HeldRemovals held(List<Departure> departures) {
+    return new HeldRemovals(gate, departures, steps, request().arguments());
   }
 
   private boolean isMember(Departure departure) {
@@ -313,11 +314,7 @@ record ServerChanges(
     if (!inventory.doubt().isEmpty()) {
       return inventory.refusal();
     }
-    return new HeldRemovals(
-            gate,
-            wanted.departures().stream().filter(one -> one.node().equals(node)).toList(),
-            steps,
-            request().arguments())
+    return held(wanted.departures().stream().filter(one -> one.node().equals(node)).toList())
         .last()
         .orElseGet(() -> ReplaceServer.changed(node + " has joined"));
   }

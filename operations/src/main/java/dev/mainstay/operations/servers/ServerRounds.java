@@ -176,10 +176,7 @@ public record ServerRounds(ProvidedCluster provided, PlanRunner runner) {
 
   /** A plan whose steps need no cluster. */
   static PreparedPlan prepared(Proposal proposal, RunOptions request) {
-    return new PreparedPlan(
-        proposal,
-        RequestJournal.write(request),
-        PreparedPlan.running(proposal, ServerSteps::runner).work());
+    return PreparedPlan.running(proposal, ServerSteps::runner).with(RequestJournal.write(request));
   }
 
   /**

@@ -48,15 +48,6 @@ public final class VolumeOperation extends SinglePlanOperation {
       String command,
       Planner planner,
       Optional<String> danger,
-      Proposal.Wording wording) {
-    this(cluster, command, planner, danger, wording, Set.of());
-  }
-
-  private VolumeOperation(
-      ManagedCluster cluster,
-      String command,
-      Planner planner,
-      Optional<String> danger,
       Proposal.Wording wording,
       Set<String> accepted) {
     super(cluster, "volumes " + command);
@@ -81,7 +72,8 @@ public final class VolumeOperation extends SinglePlanOperation {
         new Proposal.Wording(
             Message.of("%s is already on %s.", claim, node),
             Message.of("%s is on %s.", claim, node),
-            mainstay("volumes move " + claim + " --to " + node)));
+            mainstay("volumes move " + claim + " --to " + node)),
+        Set.of());
   }
 
   /**
@@ -114,7 +106,8 @@ public final class VolumeOperation extends SinglePlanOperation {
         new Proposal.Wording(
             Message.from("No volume differs from the backup of etcd."),
             Message.from("Each volume has its newest data."),
-            mainstay("apply")));
+            mainstay("apply")),
+        Set.of());
   }
 
   /** Cancels an unfinished transfer, or returns to the data that a transfer has kept. */
@@ -125,7 +118,8 @@ public final class VolumeOperation extends SinglePlanOperation {
         context -> new ChooseCopy(context, timeout).undo(claim),
         Optional.of("The pods of " + claim + " get the data that the plan names."),
         new Proposal.Wording(
-            Message.of("%s has its earlier data.", claim), mainstay("volumes undo " + claim)));
+            Message.of("%s has its earlier data.", claim), mainstay("volumes undo " + claim)),
+        Set.of());
   }
 
   /** Deletes the copy {@code id} of {@code claim}, or all copies of its data if that is empty. */
@@ -141,7 +135,8 @@ public final class VolumeOperation extends SinglePlanOperation {
                 ? Message.of("The unused copies of %s are discarded.", claim)
                 : Message.of("The copy %s of %s is discarded.", id, claim),
             mainstay(
-                "volumes discard " + claim + (id.isEmpty() ? "" : " --copy " + Shell.word(id)))));
+                "volumes discard " + claim + (id.isEmpty() ? "" : " --copy " + Shell.word(id)))),
+        Set.of());
   }
 
   @Override
