@@ -304,7 +304,7 @@ public final class PlanRestores {
                 snapshot.tag(Snapshot.STORAGE_CLASS),
                 snapshot.tag(Snapshot.CAPACITY),
                 List.of(snapshot.tag(Snapshot.ACCESS_MODES).split("[+]", -1)),
-                snapshot.tag(Snapshot.RECLAIM_POLICY)));
+                snapshot.reclaimPolicy().orElse("")));
     if (request.as().isPresent()
         && context.find("/api/v1/namespaces/" + to.namespace()).isEmpty()) {
       throw new Failure.Usage(
