@@ -5,19 +5,6 @@ import dev.mainstay.controller.api.Pod;
 
 /** The kinds of pods in the simulation. Only one of them may be evicted early. */
 final class SimulatedPods {
-  private static final String POD =
-      """
-      {"metadata": {"name": "%s", "namespace": "shop", "uid": "%s", "resourceVersion": "1",
-         "ownerReferences": [{"apiVersion": "%s", "kind": "%s", "controller": true}]},
-       "spec": {"volumes": [{"name": "data", "%s": {"claimName": "data"}}],
-         "containers": [{"volumeMounts": [{"name": "data"}]}],
-         "tolerations": [
-           {"key": "node.kubernetes.io/not-ready", "operator": "Exists", "effect": "NoExecute",
-            "tolerationSeconds": 300},
-           {"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute",
-            "tolerationSeconds": 300}]}}
-      """;
-
   enum Kind {
     WEB("apps/v1", "ReplicaSet", "emptyDir"),
     JOB("batch/v1", "Job", "emptyDir"),
@@ -41,6 +28,18 @@ final class SimulatedPods {
   /** Its name is the kind, and its UID is the name of the node. */
   static Pod of(Kind kind, String node) {
     return GoJson.read(
-        POD.formatted(kind, node, kind.apiVersion, kind.owner, kind.volume), Pod.class);
+        """
+        {"metadata": {"name": "%s", "namespace": "shop", "uid": "%s", "resourceVersion": "1",
+           "ownerReferences": [{"apiVersion": "%s", "kind": "%s", "controller": true}]},
+         "spec": {"volumes": [{"name": "data", "%s": {"claimName": "data"}}],
+           "containers": [{"volumeMounts": [{"name": "data"}]}],
+           "tolerations": [
+             {"key": "node.kubernetes.io/not-ready", "operator": "Exists", "effect": "NoExecute",
+              "tolerationSeconds": 300},
+             {"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute",
+              "tolerationSeconds": 300}]}}
+        """
+            .formatted(kind, node, kind.apiVersion, kind.owner, kind.volume),
+        Pod.class);
   }
 }
