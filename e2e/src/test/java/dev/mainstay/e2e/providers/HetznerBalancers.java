@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The load balancers of a {@link HetznerStandIn}, which stores each as it was ordered. */
-record HetznerBalancers(StandIn account) {
+record HetznerBalancers(StandIn account, HetznerPrimaryIps primaryIps) {
   static List<Map<String, ?>> types() {
     return List.of(
         type("big", 75, "16.4000"), type("basic", 3, "5.4000"), type("plain", 25, "6.0000"));
@@ -29,6 +29,7 @@ record HetznerBalancers(StandIn account) {
         .allMatch(service ->
             service.path("proxyprotocol").asBoolean()
                 && service.path("listen_port").equals(service.path("destination_port")));
+    primaryIps.assign(order);
     JsonNode check = services.getFirst().path("health_check");
     order.put(
         "address",
@@ -98,9 +99,13 @@ record HetznerBalancers(StandIn account) {
                             "enabled",
                             true,
                             "ipv4",
-                            Map.of("ip", address, "dns_ptr", none),
+                            primaryIps
+                                .address(balancer, "ipv4")
+                                .orElse(Map.of("ip", address, "dns_ptr", none)),
                             "ipv6",
-                            Map.of("ip", none, "dns_ptr", none)),
+                            primaryIps
+                                .address(balancer, "ipv6")
+                                .orElse(Map.of("ip", none, "dns_ptr", none))),
                     "private_net",
                         balancer.has("network")
                             ? List.of(Map.of("network", balancer.path("network"), "ip", address))

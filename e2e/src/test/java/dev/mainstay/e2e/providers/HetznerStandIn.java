@@ -44,9 +44,14 @@ public final class HetznerStandIn extends StandIn {
   /** For how many reads a network still lists the server that was deleted last. */
   final AtomicInteger networkLag = new AtomicInteger();
 
+  final HetznerPrimaryIps primaryIps = new HetznerPrimaryIps(this);
+
+  /** The locations that are not in the network zone of the others. */
+  volatile Set<String> distantLocations = Set.of();
+
   private final Set<String> detached = new HashSet<>();
   private final Map<String, String> actionErrors = new HashMap<>();
-  private final HetznerBalancers balancers = new HetznerBalancers(this);
+  private final HetznerBalancers balancers = new HetznerBalancers(this, primaryIps);
   private long lastDeleted;
 
   public HetznerStandIn(Machines machines) throws IOException {
@@ -116,6 +121,8 @@ public final class HetznerStandIn extends StandIn {
       case "DELETE" -> {
         if (path[1].equals("load_balancers")) {
           machines.deleteBalancer();
+          primaryIps.release(requireNonNull(resources.remove(key)));
+          return new Response(201, Map.of("action", newAction()));
         }
         if (resources.remove(key) != null) {
           return new Response(200, Map.of());
@@ -151,7 +158,13 @@ public final class HetznerStandIn extends StandIn {
           case "images" ->
               IMAGES.stream().filter(image -> Objects.equals(image.get("name"), query.get("name")));
           case "locations" ->
-              LOCATIONS.stream().map(name -> Map.of("name", name, "network_zone", "eu-central"));
+              LOCATIONS.stream()
+                  .map(name ->
+                      Map.of(
+                          "name",
+                          name,
+                          "network_zone",
+                          distantLocations.contains(name) ? "us-east" : "eu-central"));
           case "load_balancer_types" -> HetznerBalancers.types().stream();
           case "server_types" ->
               Stream.of(
@@ -197,6 +210,9 @@ public final class HetznerStandIn extends StandIn {
               entry.getKey().startsWith(collection)
                   && entry.getValue().path("name").equals(body.path("name")))) {
         return refuse(Refusal.NAME_TAKEN);
+      }
+      if (!primaryIps.fit(body)) {
+        return error(400, "invalid_input");
       }
       resources.put(collection + "/" + nextId, body.put("id", nextId++));
       if (collection.equals("load_balancers")) {

@@ -41,10 +41,17 @@ public record OwnLoadBalancer(OwnServers servers) {
 
   /** What a new one would be. It has room for the additional server of a replacement. */
   public Offer offer() throws InterruptedException {
+    verify();
     return api()
         .offer(Prices.locations(servers.file()), targets())
         .orElseThrow(() ->
             unsupported("the provider offers no load balancer for " + targets() + " targets"));
+  }
+
+  private void verify() throws InterruptedException {
+    api()
+        .verify(
+            servers.file().name().value(), servers.clusterId(), Prices.locations(servers.file()));
   }
 
   private int targets() {
@@ -60,6 +67,7 @@ public record OwnLoadBalancer(OwnServers servers) {
     if (!isWanted(servers.file())) {
       return Optional.empty();
     }
+    verify();
     Optional<LoadBalancer> balancer = find();
     if (balancer.map(LoadBalancer::isComplete).orElse(priced.isEmpty())) {
       return Optional.empty();

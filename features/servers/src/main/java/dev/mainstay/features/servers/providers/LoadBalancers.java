@@ -21,7 +21,19 @@ public interface LoadBalancers {
       int healthPort,
       String healthPath) {}
 
-  /** The cheapest one for that many targets; empty if the provider has none. */
+  /**
+   * Fails if the provider's settings reserve addresses that the cluster's load balancer does not
+   * have or cannot get. It changes nothing.
+   *
+   * @param locations those of the cluster's servers
+   */
+  default void verify(String cluster, String clusterId, List<String> locations)
+      throws InterruptedException {}
+
+  /**
+   * The cheapest one for that many targets; empty if the provider has none. The location of
+   * reserved addresses replaces {@code locations}.
+   */
   Optional<Offer> offer(List<String> locations, int targets) throws InterruptedException;
 
   /** Empty only if the provider says that the cluster has none. */

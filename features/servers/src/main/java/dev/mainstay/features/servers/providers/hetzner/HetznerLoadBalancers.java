@@ -19,14 +19,22 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Load balancers that reach their targets through the private {@code network} of the cluster. */
-record HetznerLoadBalancers(HetznerApi api, Cidr network) implements LoadBalancers {
+record HetznerLoadBalancers(HetznerApi api, Cidr network, PrimaryIps primaryIps)
+    implements LoadBalancers {
   private static final String COLLECTION = "load_balancers";
 
   /** Without a domain, the health check has no Host header, which Go rejects in HTTP/1.1. */
   private static final String HEALTH_DOMAIN = "localhost";
 
   @Override
+  public void verify(String cluster, String clusterId, List<String> locations)
+      throws InterruptedException {
+    primaryIps.verify(new SharedResources(api, cluster, clusterId), locations);
+  }
+
+  @Override
   public Optional<Offer> offer(List<String> locations, int targets) throws InterruptedException {
+    List<String> possible = primaryIps.location().map(List::of).orElse(locations);
     String currency = text(api.send("GET", "/pricing", Map.of()), "pricing/currency");
     return api.list("load_balancer_types", "").stream()
         .filter(type ->
@@ -34,7 +42,7 @@ record HetznerLoadBalancers(HetznerApi api, Cidr network) implements LoadBalance
                 && !type.hasNonNull("deprecation")
                 && type.path("max_targets").asInt(0) >= targets)
         .flatMap(type ->
-            locations.stream()
+            possible.stream()
                 .map(location ->
                     new Offer(
                         text(type, "name"),
@@ -58,14 +66,18 @@ record HetznerLoadBalancers(HetznerApi api, Cidr network) implements LoadBalance
     SharedResources shared = new SharedResources(api, order.cluster(), order.clusterId());
     List<JsonNode> existing = shared.own(COLLECTION);
     if (existing.isEmpty()) {
-      shared.create(
-          "load_balancer",
-          "",
-          Map.of(
-              "load_balancer_type", order.type(),
-              "location", order.location(),
-              "network", shared.required("networks"),
-              "services", order.ports().stream().map(port -> service(order, port)).toList()));
+      Map<String, Object> fields =
+          new HashMap<>(
+              Map.of(
+                  "load_balancer_type", order.type(),
+                  "location", order.location(),
+                  "network", shared.required("networks"),
+                  "services", order.ports().stream().map(port -> service(order, port)).toList()));
+      Map<String, Long> publicNet = primaryIps.publicNet();
+      if (!publicNet.isEmpty()) {
+        fields.put("public_net", publicNet);
+      }
+      shared.create("load_balancer", "", fields);
       return;
     }
     JsonNode found = existing.getFirst();

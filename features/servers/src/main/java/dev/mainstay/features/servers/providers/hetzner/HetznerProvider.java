@@ -44,10 +44,13 @@ public final class HetznerProvider implements Provider {
 
   private final HetznerApi api;
   private final Cidr network;
+  private final PrimaryIps primaryIps;
 
   private HetznerProvider(ProviderSettings settings) {
-    settings.allowOnly(List.of("url", "network"), List.of("token"));
+    settings.allowOnly(
+        List.of("url", "network", PrimaryIps.IPV4, PrimaryIps.IPV6), List.of("token"));
     api = new HetznerApi(settings);
+    primaryIps = PrimaryIps.of(api, settings);
     network =
         settings.get(
             "network",
@@ -274,7 +277,7 @@ public final class HetznerProvider implements Provider {
 
   @Override
   public Optional<LoadBalancers> loadBalancers() {
-    return Optional.of(new HetznerLoadBalancers(api, network));
+    return Optional.of(new HetznerLoadBalancers(api, network, primaryIps));
   }
 
   @Override
@@ -292,15 +295,20 @@ public final class HetznerProvider implements Provider {
     return all;
   }
 
-  /** Deleting a network would disconnect whatever else is attached to it. */
+  /**
+   * Deleting a network would disconnect whatever else is attached to it, and deleting a load
+   * balancer can delete its Primary IPs.
+   */
   @Override
   public void deleteResource(Resource resource) throws InterruptedException {
     Backoff lag = new Backoff(Duration.ofMinutes(1));
     while (true) {
-      JsonNode network =
-          api.find("GET", "/" + resource.id(), Map.of())
-              .orElse(MissingNode.getInstance())
-              .path("network");
+      JsonNode found =
+          api.find("GET", "/" + resource.id(), Map.of()).orElse(MissingNode.getInstance());
+      if (found.has("load_balancer")) {
+        primaryIps.verifySurvival(found.path("load_balancer"));
+      }
+      JsonNode network = found.path("network");
       if (anyExists(network, "load_balancers") || anyExists(network, "servers")) {
         throw ProviderFailures.refused(
             "other servers or load balancers must first be detached from the " + resource.name());
