@@ -185,7 +185,8 @@ final class MainTest {
     JsonNode document = json(run(0, "check", "--file-only", "-f", file, "-o", "json"));
     assertThat(document.path("valid").asBoolean(false)).isTrue();
     assertThat(document.path("problems").size()).isZero();
-    Golden.check("cluster.yaml", Files.readString(Path.of(file)));
+    Golden.check(
+        "cluster.yaml", Files.readString(Path.of(file)).replaceFirst("age1\\w{58}", "age1..."));
   }
 
   /** No shell replaces it in {@code --file=~/cluster.yaml}. */
@@ -212,8 +213,20 @@ final class MainTest {
 
   @Test
   void initSaysInJsonWhatItWrote() {
-    assertThat(json(run(0, "init", "-f", file, "-o", "json")).path("file").asString(""))
-        .isEqualTo(file);
+    JsonNode document = json(run(0, "init", "-f", file, "-o", "json"));
+    assertThat(document.path("file").asString("")).isEqualTo(file);
+    assertThat(Path.of(document.at("/backupKey/file").asString()))
+        .content()
+        .contains(document.at("/backupKey/recipient").asString());
+    assertThat(document.at("/backupKey/advice").asString()).contains("outside the cluster");
+    assertThat(document.toString()).doesNotContain("AGE-SECRET-KEY");
+  }
+
+  @Test
+  void initSaysWhereToKeepTheKey() {
+    assertThat(run(0, "init", "-f", file).out())
+        .contains("backup.key decrypts", "Keep a copy outside the cluster")
+        .doesNotContain("AGE-SECRET-KEY");
   }
 
   @Test

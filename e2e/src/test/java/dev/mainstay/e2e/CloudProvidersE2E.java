@@ -86,7 +86,8 @@ final class CloudProvidersE2E {
           cluster.playground.clusterFile(),
           Files.readString(file)
               .replace("masters: 3", "masters: 1")
-              .replace("count: 2", "count: 1"));
+              .replace("count: 2", "count: 1")
+              .replaceFirst("(?m)^etcd:\n(  .*\n)+", ""));
       cluster.set("ssh", "{user: admin, key: id_ed25519}");
       cluster.set("etcd", "{backup: {recipient: " + EtcdE2E.RECIPIENT + "}}");
       cluster.succeeds("check");

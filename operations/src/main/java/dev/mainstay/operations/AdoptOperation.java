@@ -73,12 +73,11 @@ public final class AdoptOperation {
       copy.write(draft.text());
       ClusterSpec spec = DiscoverCluster.valid(ClusterFile.read(trial, scratch));
       file.writeReferencedFiles(draft.files());
-      file.keepOutOfGit(
-          spec.settings().apiServerFiles().keySet().stream()
-              .filter(flag -> !ApiServerFlags.isPublic(flag))
-              .sorted()
-              .map(ClusterFileText::apiServerFile)
-              .toList());
+      spec.settings().apiServerFiles().keySet().stream()
+          .filter(flag -> !ApiServerFlags.isPublic(flag))
+          .sorted()
+          .map(ClusterFileText::apiServerFile)
+          .forEach(file::keepOutOfGit);
       file.pinHostKeys(draft.name(), known, draft.logins());
       file.write(
           "# Written from the kubeadm cluster at %s.\n# You can add nodes now. Change other settings after the adoption.\n"

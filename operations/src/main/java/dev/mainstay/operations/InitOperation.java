@@ -25,7 +25,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Writes a new cluster file, from a template or from a running cluster. It never overwrites one.
+ * Writes a new cluster file, from a template or from a running cluster. It never overwrites one. A
+ * file from a template gets a {@link BackupKey}.
  */
 public final class InitOperation {
   private final Path file;
@@ -53,7 +54,7 @@ public final class InitOperation {
       throws InterruptedException {
     ProviderTemplate template = new ProviderTemplate("demo", provider, settings, 3, 2);
     ClusterFile.Decoded draft = ClusterFile.decode(template.draft(), file, userHome);
-    target.write(
+    writeWithBackups(
         template.complete(
             draft
                 .spec()
@@ -65,7 +66,19 @@ public final class InitOperation {
   }
 
   public void writeTemplate() {
-    target.write(ResourceText.of(InitOperation.class, "cluster.yaml"));
+    writeWithBackups(ResourceText.of(InitOperation.class, "cluster.yaml"));
+  }
+
+  /** The key of the file that was written from a template. */
+  public BackupKey backupKey() {
+    return BackupKey.beside(file);
+  }
+
+  private void writeWithBackups(String template) {
+    String backups =
+        ResourceText.of(InitOperation.class, "backups.yaml")
+            .replace("@RECIPIENT@", BackupKey.provide(target).recipient());
+    target.write(template + "\n" + backups);
   }
 
   /**

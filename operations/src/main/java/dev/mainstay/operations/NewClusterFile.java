@@ -9,6 +9,7 @@ import dev.mainstay.model.storage.FileModes;
 import dev.mainstay.ssh.KnownHosts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -75,15 +75,26 @@ record NewClusterFile(Path file) {
     }
   }
 
-  /** Adds each of the referenced files {@code secrets} to the .gitignore of its directory. */
-  void keepOutOfGit(List<String> secrets) throws IOException {
-    for (String secret : secrets) {
-      Path target = file.toAbsolutePath().resolveSibling(secret);
-      Files.writeString(
-          target.resolveSibling(".gitignore"),
-          "\n/" + target.getFileName() + "\n",
-          StandardOpenOption.CREATE,
-          StandardOpenOption.APPEND);
+  /** Writes the file {@code name} beside the cluster file, so that only its owner can read it. */
+  void writeSecret(String name, String text) {
+    Path target = file.resolveSibling(name);
+    create(target, text, FileModes.of(target, "rw-------"));
+  }
+
+  /** Adds the file {@code secret}, by relative path, to the .gitignore of its directory. */
+  void keepOutOfGit(String secret) {
+    Path target = file.toAbsolutePath().resolveSibling(secret);
+    Path ignored = target.resolveSibling(".gitignore");
+    String line = "/" + target.getFileName();
+    try {
+      // This charset accepts any bytes in the user's other lines.
+      if (!Files.exists(ignored)
+          || !Files.readAllLines(ignored, StandardCharsets.ISO_8859_1).contains(line)) {
+        Files.writeString(
+            ignored, "\n" + line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      }
+    } catch (IOException broken) {
+      throw new UncheckedIOException("cannot write " + ignored, broken);
     }
   }
 

@@ -52,6 +52,3 @@ network:
 
 # How long newly issued certificates are valid, and the CAs of a new cluster. These are kubeadm's defaults.
 # certificates: {validity: 8760h, caValidity: 87600h}
-
-# Each master keeps verified etcd snapshots in /var/lib/mainstay/etcd-backups. "every: never" turns them off.
-# etcd: {backup: {every: 24h, keep: 3}}

@@ -10,6 +10,7 @@ import dev.mainstay.cli.text.Counts;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.components.ApiServerFlags;
+import dev.mainstay.operations.BackupKey;
 import dev.mainstay.operations.InitOperation;
 import dev.mainstay.operations.json.InitJson;
 import dev.mainstay.operations.json.Json;
@@ -24,8 +25,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "init",
     description =
-        "Write a commented template for a cluster file, or recreate the cluster file of a running"
-            + " cluster. An existing file is never overwritten.")
+        "Write a commented template for a cluster file and the key backup.key for its backups, or"
+            + " recreate the cluster file of a running cluster. An existing file is never"
+            + " overwritten.")
 public final class InitCommand extends ClusterCommand {
   @Option(
       names = "--from-cluster",
@@ -76,12 +78,17 @@ public final class InitCommand extends ClusterCommand {
     } else {
       init.writeForProvider(provider, settings, session().home());
     }
+    BackupKey key = init.backupKey();
     show(
         options.json()
-            ? Json.text(InitJson.of(file))
+            ? Json.text(InitJson.of(file, key))
             : Message.of(
-                "Wrote %s.\n    %s. Then run %s, %s and %s.",
+                "Wrote %s. The key %s decrypts its etcd backups.\n"
+                    + "    %s\n"
+                    + "    %s. Then run %s, %s and %s.",
                 file,
+                key.file(),
+                key.advice(),
                 provider == null
                     ? "Enter the addresses of your hosts"
                     : "Choose a name that no other cluster in this account has",

@@ -24,6 +24,9 @@ final class HetznerSettingsIT {
               "hetzner", Map.of("url", account.url(), "token", StandIn.TOKEN), directory);
       assertThat(file).content().contains("type: [small, large]", "locations: [a, b, c]");
       ControlMachine user = new ControlMachine(directory, hosts);
+      assertThat(directory.resolve("backup.key"))
+          .content()
+          .contains(user.cluster().spec().etcdBackup().recipients().getFirst());
       assertThat(user.create()).isEmpty();
       JsonNode firewall =
           account.resources.values().stream()
