@@ -88,7 +88,7 @@ final class BucketE2E {
           master,
           "rm -rf /var/lib/mainstay/etcd-backups/* /var/lib/mainstay/backup/etcd-restore-*");
     }
-    assertThat(CLUSTER.isHealthy().path("problems").toString()).doesNotContain("backup");
+    assertThat(Cluster.problems(CLUSTER.isHealthy()).toString()).doesNotContain("backup");
   }
 
   private static void refusesAWrongKey(BackupBucket bucket) throws IOException {

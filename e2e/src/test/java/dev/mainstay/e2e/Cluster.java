@@ -245,13 +245,19 @@ final class Cluster {
     return look("status", "-o", "json").json();
   }
 
-  /** The problems in {@code status}, except those that old versions and earlier tests cause. */
+  /**
+   * The problems in {@code status}, except those that old versions, earlier tests and missing
+   * buckets cause.
+   */
   static List<JsonNode> problems(JsonNode status) {
     return status
         .path("problems")
         .valueStream()
         .filter(problem ->
-            !problem.path("code").asString("").matches("kubernetes-end-of-life|node-returned"))
+            !problem
+                .path("code")
+                .asString("")
+                .matches("kubernetes-end-of-life|node-returned|rebuild-not-prepared"))
         // A controller can still be in the back-off of an earlier fault.
         .filter(problem ->
             !problem

@@ -37,6 +37,7 @@ public enum StatusError implements ErrorCode {
   NODE_VERSION_DIFFERS,
   POD_OUTSIDE_NETWORK,
   PROXY_HEALTH_CHECK_BLOCKED,
+  REBUILD_NOT_PREPARED,
   /** A master's last backup failed, is overdue or is dated in the future. */
   SCHEDULED_BACKUP_FAILING,
   SERVICES_UNREACHABLE,

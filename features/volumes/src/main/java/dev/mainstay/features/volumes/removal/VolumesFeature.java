@@ -26,6 +26,7 @@ import dev.mainstay.features.volumes.copies.Inventory;
 import dev.mainstay.features.volumes.move.PlanMoves;
 import dev.mainstay.features.volumes.repair.Repair;
 import dev.mainstay.features.volumes.status.DiskHealth;
+import dev.mainstay.features.volumes.status.RebuildReadiness;
 import dev.mainstay.features.volumes.status.VolumeHealth;
 import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
@@ -181,8 +182,12 @@ public final class VolumesFeature implements Feature {
   @Override
   public StatusProbe statusProbe(Hosts hosts, Clock clock) {
     return (cluster, _) -> {
-      if (!cluster.spec().has(BuiltInAddon.LOCAL_STORAGE) || cluster.facts().api().isEmpty()) {
+      if (cluster.facts().api().isEmpty()) {
         return new StatusProbe.Findings(List.of());
+      }
+      if (!cluster.spec().has(BuiltInAddon.LOCAL_STORAGE)) {
+        return new StatusProbe.Findings(
+            new RebuildReadiness(cluster.spec(), List.of()).warning().stream().toList());
       }
       VolumeContext context =
           new VolumeContext(
@@ -197,6 +202,9 @@ public final class VolumesFeature implements Feature {
                 context, context.volumes(), node -> cluster.facts().host(node.name()).isPresent());
         List<Problem> problems = new ArrayList<>(new DiskHealth(context, inventory).problems());
         problems.addAll(new VolumeHealth(context).problems(inventory.volumes()));
+        new RebuildReadiness(cluster.spec(), inventory.volumes().bound())
+            .warning()
+            .ifPresent(problems::add);
         return new StatusProbe.Findings(problems);
       } catch (Failure unknown) {
         return new StatusProbe.Findings(List.of(unknown.asProblem().asWarning()));
