@@ -84,7 +84,7 @@ public final class ApiOutage {
             Message.of(
                 "Bring the masters back. If all of them are permanently lost, rebuild the cluster"
                     + " from an encrypted backup with %s.",
-                mainstay("etcd restore FILE --identity KEY")));
+                mainstay("rebuild --identity KEY")));
       }
       if (there < Quorum.of(masters)) {
         return Problem.error(

@@ -219,7 +219,7 @@ record ChangeGuard(
                 "Bring a master back. If all masters are permanently lost, rebuild the cluster from"
                     + " an encrypted backup with %s. To start over without a backup, run"
                     + " %s.",
-                mainstay("etcd restore FILE"), mainstay("reset")));
+                mainstay("rebuild --identity KEY"), mainstay("reset")));
       }
     }
   }

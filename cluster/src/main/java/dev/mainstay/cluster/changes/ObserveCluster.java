@@ -102,7 +102,7 @@ record ObserveCluster(
         backup.map(from -> Rebuild.of(readingSecretsOf(from, wanted), all, from));
     backup.ifPresent(from ->
         UpgradePath.refuseOtherMinor(wanted, from.manifests().getOrDefault("kube-apiserver", "")));
-    ClusterFacts relevant = backup.isPresent() ? Rebuild.founderOf(wanted, all) : all;
+    ClusterFacts relevant = backup.isPresent() ? Rebuild.newHosts(wanted, all) : all;
 
     Map<NodeName, HostCertificates> certificates =
         HostCertificates.ofNodes(relevant.hostsOf(wanted.nodes()));
@@ -190,7 +190,7 @@ record ObserveCluster(
   }
 
   /** A rebuilt cluster must be able to read the Secrets in its backup, whatever its file says. */
-  private static ClusterSpec readingSecretsOf(ClusterBackup backup, ClusterSpec file) {
+  static ClusterSpec readingSecretsOf(ClusterBackup backup, ClusterSpec file) {
     String manifest = backup.manifests().getOrDefault("kube-apiserver", "");
     return EncryptionState.parse(Map.of(), manifest).isConfigured()
         ? file.withDefaults(EncryptionFile.SETTINGS)

@@ -4,7 +4,10 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.addons.AddonSupply;
 import dev.mainstay.bundle.addons.CachedAddons;
 import dev.mainstay.cluster.Features;
+import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.facts.HostFacts;
+import dev.mainstay.cluster.nodes.join.Rebuild;
+import dev.mainstay.cluster.nodes.upgrade.UpgradePath;
 import dev.mainstay.cluster.observe.Observe;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Architecture;
@@ -125,6 +128,12 @@ public final class PlanChanges {
             Wait.upTo(timeout).every(PAUSE));
     changes = patiently(changes, pipeline::run, Collections.min(List.of(MOMENT, timeout)), PAUSE);
     return changes.dependsOnUnknownApi() ? changes.withoutApi() : changes;
+  }
+
+  /** Throws {@link Failure.Refused} if no hosts could rebuild {@code file} from {@code backup}. */
+  public static void refuseUnfitBackup(ClusterSpec file, ClusterBackup backup) {
+    Rebuild.refuseOtherSettings(ObserveCluster.readingSecretsOf(backup, file), backup);
+    UpgradePath.refuseOtherMinor(file, backup.manifests().getOrDefault("kube-apiserver", ""));
   }
 
   /** Inspects the hosts and the cluster again. */

@@ -53,6 +53,10 @@ final class BackupDownload {
     return file;
   }
 
+  Path directory() {
+    return directory;
+  }
+
   void delete() {
     try {
       BundleCache.delete(directory);

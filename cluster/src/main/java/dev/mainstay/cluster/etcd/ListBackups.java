@@ -89,7 +89,7 @@ public record ListBackups(Hosts hosts, Clock clock) {
   public Listed list(ClusterSpec spec, Path folder) throws InterruptedException {
     List<Backup> local = here(folder);
     try {
-      return list(spec, Stream.concat(local.stream(), inBucket(spec).stream()).toList());
+      return list(spec, Stream.concat(local.stream(), inBucket(spec, clock).stream()).toList());
     } catch (Failure unreadable) {
       Listed rest = list(spec, local);
       return new Listed(
@@ -127,7 +127,7 @@ public record ListBackups(Hosts hosts, Clock clock) {
    *
    * @throws Failure if the bucket or its credentials cannot be read
    */
-  List<Backup> inBucket(ClusterSpec spec) throws InterruptedException {
+  static List<Backup> inBucket(ClusterSpec spec, Clock clock) throws InterruptedException {
     if (spec.etcdBackup().bucket().isEmpty()) {
       return List.of();
     }
@@ -140,6 +140,22 @@ public record ListBackups(Hosts hosts, Clock clock) {
               .toList();
       return FanOut.map(complete, BUCKET_WINDOW, name -> described(bucket, name)).stream()
           .flatMap(Optional::stream)
+          .toList();
+    }
+  }
+
+  /**
+   * The backups in the bucket that were once complete, and have lost a file or a readable record.
+   * The record is written last and deleted first.
+   */
+  public static List<String> damagedInBucket(ClusterSpec spec, Clock clock)
+      throws InterruptedException {
+    List<String> intact = inBucket(spec, clock).stream().map(Backup::name).toList();
+    try (Bucket bucket = new Bucket(spec.etcdBackup().bucket().orElseThrow(), clock)) {
+      return bucket.list(spec.name() + "-").stream()
+          .filter(name -> name.matches("[\\w.-]+\\.db\\.age\\.json"))
+          .map(name -> name.replaceFirst("\\.json$", ""))
+          .filter(name -> !intact.contains(name))
           .toList();
     }
   }

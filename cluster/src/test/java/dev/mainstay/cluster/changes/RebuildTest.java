@@ -58,7 +58,7 @@ final class RebuildTest extends PlannerCase {
         .containsExactly("m2.demo.internal", "m3.demo.internal", "w2.demo.internal");
     Plan<Action> plan =
         Planner.plan(
-            Plans.input(SPEC, Rebuild.founderOf(SPEC, seen), bundle)
+            Plans.input(SPEC, Rebuild.newHosts(SPEC, seen), bundle)
                 .with(
                     new NodeRequests(
                         Duration.ZERO,
@@ -69,12 +69,13 @@ final class RebuildTest extends PlannerCase {
                         List.of())));
     assertThat(changes(plan).only(List.of("hosts", "masters/init")).plan().steps())
         .extracting(step -> step.id())
-        .containsExactly(
-            "hosts/deliver/m1",
-            "hosts/configure/m1",
+        .contains(
             "hosts/images/m1",
+            "hosts/images/m3",
+            "hosts/images/w2",
             "masters/init/m1",
-            "masters/init/m1/finish");
+            "masters/init/m1/finish")
+        .noneMatch(id -> id.endsWith("/w1") || id.contains("join"));
     assertThat(Plans.step(plan, "masters/init/m1").action())
         .isEqualTo(new JoinAction.Initialise(SPEC.masters().getFirst(), Optional.of(rebuild)));
   }

@@ -76,7 +76,7 @@ record BackupReader(YamlFile yaml, Fields fields) {
           ClusterFileError.BUCKET_NEEDS_RECIPIENT,
           value.get(),
           "requires etcd.backup.recipient, because backups contain every Secret and the CA keys",
-          "Create a key with `age-keygen -o etcd.key`, and set `recipient` to the public key that"
+          "Create a key with `age-keygen -o backup.key`, and set `recipient` to the public key that"
               + " it prints.");
     }
     return bucket(backup).filter(_ -> !recipients.isEmpty());

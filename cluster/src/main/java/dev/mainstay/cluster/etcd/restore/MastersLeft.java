@@ -10,6 +10,7 @@ import dev.mainstay.cluster.remote.Logins;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Hosts;
 import java.time.Clock;
 import java.util.List;
@@ -84,6 +85,15 @@ public record MastersLeft(Hosts hosts, Clock clock) {
       }
     }
     return Left.NONE;
+  }
+
+  /** The masters that have an etcd member. Throws if one cannot be inspected. */
+  public List<NodeSpec> joined(ClusterSpec spec) throws InterruptedException {
+    EtcdView view = new ObserveEtcd(hosts).all(spec);
+    Failure.throwIfPresent(view.unreachable().values().stream().findFirst());
+    return spec.masters().stream()
+        .filter(master -> view.hostMatches(master, view.joined()::contains))
+        .toList();
   }
 
   private static Failure noneIsLeft(Map<NodeName, Failure> lost) {

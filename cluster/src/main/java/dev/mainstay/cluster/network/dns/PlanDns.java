@@ -201,6 +201,13 @@ final class PlanDns {
       after.addAll(plan.after(NETWORK_APPLIED, SECOND_NODE_JOINED));
       return Optional.of(after);
     }
+    if (dns.nodes().isEmpty()
+        && dns.candidates().size() < 2
+        && facts.apiMatches(
+            api -> api.workload(DnsObjects.NAME).filter(one -> one.wanted() > 1).isPresent())) {
+      // A rebuilt cluster is about to start them all on its first master.
+      return joins;
+    }
     Set<String> leaving = new HashSet<>();
     facts.removals().forEach(removal -> leaving.add(spec.kubernetesName(removal.node()).value()));
     if (replacesPods

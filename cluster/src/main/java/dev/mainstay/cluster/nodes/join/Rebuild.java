@@ -6,6 +6,7 @@ import dev.mainstay.cluster.etcd.ClusterBackup;
 import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.facts.NodeIdentity;
+import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.kubeadm.KubeadmConfig;
 import dev.mainstay.cluster.kubeadm.StaticPod;
 import dev.mainstay.cluster.nodes.LastingSettings;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Describes how to rebuild a cluster that has lost all its masters. The first master in the cluster
@@ -77,6 +79,27 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
           });
     }
     refuseOtherCa(seen, backup);
+    refuseOtherSettings(spec, backup);
+    return new Rebuild(
+        backup,
+        spec.nodes().stream()
+            .filter(node -> seen.hostMatches(node, host -> !host.isNode()))
+            .filter(node -> !node.equals(spec.masters().getFirst()))
+            .map(spec::kubernetesName)
+            .map(KubernetesName::value)
+            .toList(),
+        KubeadmConfig.HostTraits.of(seen));
+  }
+
+  /** Throws {@link Failure.Refused} if no hosts could rebuild {@code spec} from {@code backup}. */
+  public static void refuseOtherSettings(ClusterSpec spec, ClusterBackup backup) {
+    if (backup.manifests().getOrDefault("kube-controller-manager", "").contains("signing-ca.pem")) {
+      throw new Failure.Refused(
+          NodeError.BACKUP_CA_DIFFERS,
+          "the cluster cannot be rebuilt from this backup, because the backup was taken during a CA"
+              + " rotation",
+          "Nothing was changed. Use a backup from before or after the rotation.");
+    }
     List<String> otherwise = new ArrayList<>(LastingSettings.otherwise(spec, backup.manifests()));
     domainOf(backup)
         .filter(domain -> !domain.equals(spec.domain().value()))
@@ -90,15 +113,6 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
               + String.join("\n  ", otherwise),
           "Nothing was changed. Put the original settings in the cluster file.");
     }
-    return new Rebuild(
-        backup,
-        spec.nodes().stream()
-            .filter(node -> seen.hostMatches(node, host -> !host.isNode()))
-            .filter(node -> !node.equals(spec.masters().getFirst()))
-            .map(spec::kubernetesName)
-            .map(KubernetesName::value)
-            .toList(),
-        KubeadmConfig.HostTraits.of(seen));
   }
 
   /** Backups from earlier releases have the domain only in the name of the etcd member. */
@@ -111,15 +125,8 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
                 .map(name -> name.substring(name.indexOf('.') + 1)));
   }
 
-  /** A backup from before or during a CA rotation would lock the surviving workers out. */
+  /** A backup from before a CA rotation would lock the surviving workers out. */
   private static void refuseOtherCa(ClusterFacts seen, ClusterBackup backup) {
-    if (backup.manifests().getOrDefault("kube-controller-manager", "").contains("signing-ca.pem")) {
-      throw new Failure.Refused(
-          NodeError.BACKUP_CA_DIFFERS,
-          "the cluster cannot be rebuilt from this backup, because the backup was taken during a CA"
-              + " rotation",
-          "Nothing was changed. Use a backup from before or after the rotation.");
-    }
     for (HostFacts host : seen.hosts().values()) {
       String ca = host.bindings().fingerprints().get("/etc/kubernetes/pki/ca.crt");
       if (ca != null && backup.hasOtherCaThan(ca)) {
@@ -155,11 +162,16 @@ public record Rebuild(ClusterBackup backup, List<String> gone, KubeadmConfig.Hos
                 .formatted(isManaged ? "secrets.encrypt" : "apiServer." + flag));
   }
 
-  /** Of {@code seen} what its plan follows from: the host of the first master alone. */
-  public static ClusterFacts founderOf(ClusterSpec spec, ClusterFacts seen) {
+  /**
+   * The hosts that the first plan prepares. It ignores the surviving nodes, so that it is the plan
+   * of a new cluster.
+   */
+  public static ClusterFacts newHosts(ClusterSpec spec, ClusterFacts seen) {
     NodeSpec founder = spec.masters().getFirst();
     return new ClusterFacts(
-        seen.host(founder.name()).map(host -> Map.of(founder.name(), host)).orElse(Map.of()),
+        seen.hostsOf(spec.nodes())
+            .filter(host -> host.node().equals(founder.name()) || host.stage() == Stage.EMPTY)
+            .collect(Collectors.toMap(HostFacts::node, host -> host)),
         Map.of(),
         Optional.empty());
   }
