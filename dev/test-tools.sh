@@ -152,7 +152,7 @@ provide_e2e_tools() {
   ! runs 'Package|ServerLife|CloudProviders|Guided' || find_postgres || return 1
   ! runs OtherImplementations || { find_tool bsdtar libarchive-tools "to read a seed image" && find_python_tools provider-tools e2e/provider-tools.txt; } || return 1
   ! runs NodeController || [ -x "$TOOLS/ipmi/usr/bin/ipmi_sim" ] || unpack_packages ipmi openipmi libopenipmi0 libpopt0 || return 1
-  ! runs 'Bucket|DatabaseBackups|DataLoss|LostMasters|ServerVolumes|VolumeBackups|VolumeDisks' || find_s3_server || return 1
+  ! runs 'Bucket|DatabaseBackups|DataLoss|LostMasters|RebuildHosts|ServerVolumes|VolumeBackups|VolumeDisks' || find_s3_server || return 1
   # The second OCI runtime is Debian's runc, because Debian 12's crun is too old for containerd 2.
   ! runs 'Pools|Conformance' || [ -x "$TOOLS/test-programs/usr/sbin/runc" ] || unpack_packages test-programs docker-registry runc
 }

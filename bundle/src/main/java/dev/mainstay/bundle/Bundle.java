@@ -226,6 +226,16 @@ public final class Bundle {
     return stored(artifact).size();
   }
 
+  /** The program {@code name}, if it can run on the control machine. */
+  public Optional<Artifact> localProgram(String name) {
+    return artifacts().stream()
+        .filter(artifact ->
+            artifact.name().equals(name)
+                && System.getProperty("os.name", "").equals("Linux")
+                && artifact.arch().equals(Architecture.here().word()))
+        .findFirst();
+  }
+
   /** The file on this machine that has {@code artifact}. */
   public Path path(Artifact artifact) {
     return stored(artifact).file();

@@ -6,7 +6,9 @@ import dev.mainstay.model.AddonSource;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,6 +54,13 @@ public interface AddonSupply {
   /** The archive of {@link Pack#RSYNC}, which only the nodes of a move need. */
   default Path rsync(Architecture architecture) throws InterruptedException {
     throw new UnsupportedOperationException("this supply has no rsync");
+  }
+
+  /**
+   * The command that runs restic on the control machine. It may unpack it into {@code directory}.
+   */
+  default List<String> restic(Path directory) throws IOException, InterruptedException {
+    return List.of("restic");
   }
 
   /** What the control machine needs to know about a pack. */

@@ -20,6 +20,7 @@ import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.Problem;
 import dev.mainstay.model.UpstreamSpec;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -242,6 +243,24 @@ public final class CachedAddons implements AddonSupply {
   public synchronized Path rsync(Architecture architecture) {
     AddonFiles files = packs.get(Pack.RSYNC, architecture);
     return files.path(files.artifacts().getFirst());
+  }
+
+  /** Only Linux can run the restic of the hosts. Other systems need their own on the PATH. */
+  @Override
+  public synchronized List<String> restic(Path directory) throws IOException {
+    Optional<Architecture> architecture = Packs.likeHosts(platform());
+    if (architecture.isEmpty()) {
+      return List.of("restic");
+    }
+    AddonFiles files = packs.get(Pack.RESTIC, architecture.get());
+    Optional<Problem> damage = files.verify().stream().findFirst();
+    if (damage.isPresent()) {
+      throw new IOException(damage.get().toString());
+    }
+    return Pack.RESTIC
+        .debian()
+        .orElseThrow()
+        .unpack(files.path(files.artifacts().getFirst()), architecture.get(), directory);
   }
 
   @Override

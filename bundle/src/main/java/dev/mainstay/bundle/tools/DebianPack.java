@@ -2,6 +2,7 @@ package dev.mainstay.bundle.tools;
 
 import dev.mainstay.bundle.debian.DebFiles;
 import dev.mainstay.bundle.debian.DebianSource;
+import dev.mainstay.bundle.go.Target;
 import dev.mainstay.bundle.image.Layer;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.Role;
@@ -9,11 +10,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
  * Programs from Debian packages, packaged like the {@link HostTools}. It has its own copy of the
@@ -49,6 +54,32 @@ public record DebianPack(
   /** The oldest acceptable versions, for the key of the cache. */
   public String minimum() {
     return String.join(" ", new TreeMap<>(packages).values());
+  }
+
+  /**
+   * Unpacks {@code archive} into {@code target}, and returns the command that runs its program
+   * there.
+   */
+  public List<String> unpack(Path archive, Architecture architecture, Path target)
+      throws IOException {
+    try (TarArchiveInputStream tar =
+        new TarArchiveInputStream(new GZIPInputStream(Files.newInputStream(archive), 1 << 16))) {
+      for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+        if (entry.isFile() && entry.getName().matches("(bin|lib)/\\w[\\w.+-]*")) {
+          Path file = target.resolve(entry.getName().substring("bin/".length()));
+          Files.copy(tar, file);
+          Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+        }
+      }
+    }
+    // The program itself names the loader in its directory on hosts.
+    return List.of(
+        target.resolve(new Target(architecture).loader()).toString(),
+        "--inhibit-rpath",
+        "",
+        "--library-path",
+        target.toString(),
+        target.resolve(name).toString());
   }
 
   /** Downloads the packages, and writes the archive into the directory {@code work}. */

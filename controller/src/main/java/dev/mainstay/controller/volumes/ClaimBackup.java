@@ -184,9 +184,12 @@ final class ClaimBackup {
                     .valueStream()
                     .map(JsonNode::asString)
                     .collect(Collectors.joining("+")));
-    return Stream.concat(
+    return Stream.of(
             ownerTags().stream(),
+            Replica.of(task.options().claim()).stream()
+                .flatMap(one -> one.tags(volume.claimName())),
             tags.entrySet().stream().map(tag -> tag.getKey() + "=" + tag.getValue()))
+        .flatMap(some -> some)
         .sorted()
         .toList();
   }

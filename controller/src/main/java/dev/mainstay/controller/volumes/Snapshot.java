@@ -41,6 +41,14 @@ public record Snapshot(
   /** The directory of the volume. {@link #path} may be that of a local copy. */
   public static final String DIRECTORY = "directory";
 
+  /** The {@link Replica#database} of its claim. Version 0.3.0 did not record it. */
+  public static final String DATABASE = "database";
+
+  /** The role that the replica had. Only the claim with its main data has this tag. */
+  public static final String ROLE = "role";
+
+  public static final String PRIMARY = "primary";
+  public static final String STANDBY = "standby";
   public static final String NODE = "node";
   public static final String CAPACITY = "capacity";
   public static final String STORAGE_CLASS = "class";

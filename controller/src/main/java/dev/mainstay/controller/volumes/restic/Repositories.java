@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Thread-safe: the repositories in the bucket, as this node reaches them. */
 public final class Repositories {
   /** With this limit, a bucket that fails in any way is reported within a minute. */
-  private static final Duration SILENCE = Duration.ofSeconds(15);
+  static final Duration SILENCE = Duration.ofSeconds(15);
 
   private final S3Client bucket;
   private final Keys keys;
@@ -34,7 +34,7 @@ public final class Repositories {
     keys =
         new Keys(
             bucket, url, Base64.getDecoder().decode(variables.getOrDefault("PASSWORD_BASE64", "")));
-    restic = new Restic(program, directory, variables, silence);
+    restic = new Restic(List.of(program), directory, variables, silence);
   }
 
   /** With the variables of this process. */

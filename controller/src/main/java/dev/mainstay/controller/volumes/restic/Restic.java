@@ -18,7 +18,8 @@ import java.util.regex.Matcher;
  * @param variables name the repository and the credentials
  * @param silence how long a request may make no progress
  */
-record Restic(String program, Path directory, Map<String, String> variables, Duration silence) {
+record Restic(
+    List<String> program, Path directory, Map<String, String> variables, Duration silence) {
   private static final Duration TIMEOUT = Duration.ofDays(1);
 
   /** restic has exited with an error. */
@@ -76,20 +77,34 @@ record Restic(String program, Path directory, Map<String, String> variables, Dur
 
   Programs.Result tryRun(
       List<String> arguments, Programs.Input input, Duration timeout, Path workingDirectory) {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                program,
-                "--option=s3.bucket-lookup=path",
-                // The S3 library would hide its own retries.
-                "--option=s3.retries=1",
-                "--stuck-request-timeout=" + silence.toMillis() + "ms",
-                "--retry-lock=" + silence.multipliedBy(4).toSeconds() + "s",
-                "--cache-dir=" + directory));
+    return Programs.run(timeout, input, process(arguments, workingDirectory), new Retries());
+  }
+
+  /** For an output that may not fit in memory. */
+  Programs.Result tryRunWithoutOutput(List<String> arguments) {
+    return Programs.run(
+        TIMEOUT,
+        _ -> {},
+        process(arguments, directory).redirectOutput(ProcessBuilder.Redirect.DISCARD),
+        new Retries());
+  }
+
+  private ProcessBuilder process(List<String> arguments, Path workingDirectory) {
+    List<String> command = new ArrayList<>(program);
+    command.addAll(
+        List.of(
+            "--option=s3.bucket-lookup=path",
+            // The S3 library would hide its own retries.
+            "--option=s3.retries=1",
+            "--stuck-request-timeout=" + silence.toMillis() + "ms",
+            "--retry-lock=" + silence.multipliedBy(4).toSeconds() + "s",
+            "--cache-dir=" + directory));
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command).directory(workingDirectory.toFile());
+    // A user's own settings for restic must not select another repository or other credentials.
+    builder.environment().keySet().removeIf(name -> name.matches("AWS_.*|RESTIC_(?!PASSWORD$).*"));
     builder.environment().putAll(variables);
-    return Programs.run(timeout, input, builder, new Retries());
+    return builder;
   }
 
   static String require(Programs.Result result) {
@@ -101,6 +116,6 @@ record Restic(String program, Path directory, Map<String, String> variables, Dur
 
   @Override
   public String toString() {
-    return program;
+    return program.getLast();
   }
 }
