@@ -5,6 +5,7 @@ import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.controller.api.Json;
 import dev.mainstay.controller.volumes.Backup;
 import dev.mainstay.controller.volumes.LocalVolume;
+import dev.mainstay.controller.volumes.Snapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,15 @@ public final class PersistentVolumes {
 
   /** What a backup or a directory remembers of its volume. {@code reclaimPolicy} may be empty. */
   public record Properties(
-      String storageClass, String capacity, List<String> accessModes, String reclaimPolicy) {}
+      String storageClass, String capacity, List<String> accessModes, String reclaimPolicy) {
+    public static Properties of(Snapshot snapshot) {
+      return new Properties(
+          snapshot.tag(Snapshot.STORAGE_CLASS),
+          snapshot.tag(Snapshot.CAPACITY),
+          List.of(snapshot.tag(Snapshot.ACCESS_MODES).split("[+]", -1)),
+          snapshot.reclaimPolicy().orElse(""));
+    }
+  }
 
   private PersistentVolumes() {}
 

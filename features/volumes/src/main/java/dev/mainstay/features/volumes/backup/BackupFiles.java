@@ -3,6 +3,7 @@ package dev.mainstay.features.volumes.backup;
 import dev.mainstay.cluster.etcd.bucket.Bucket;
 import dev.mainstay.cluster.etcd.bucket.BucketAccess;
 import dev.mainstay.cluster.facts.HostService;
+import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.pipeline.NodeFiles;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.Scripts;
@@ -19,6 +20,7 @@ import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.ssh.Shell;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -103,13 +105,7 @@ public final class BackupFiles {
               + " delete the etcd backups",
           "Create another access key that can reach only the backups of volumes.");
     }
-    Map<String, String> variables = new TreeMap<>();
-    variables.put("AWS_ACCESS_KEY_ID", access.accessKey());
-    variables.put("AWS_SECRET_ACCESS_KEY", access.secretKey());
-    variables.put("AWS_DEFAULT_REGION", backup.bucket().signingRegion());
-    variables.put("BUCKET_URL", backup.bucket().url().toString());
-    variables.put(
-        "RESTIC_PASSWORD", backup.password().reveal("volumes.backup.password", environment));
+    Map<String, String> variables = variables(backup, access, environment);
     access.ca().ifPresent(_ -> variables.put("RESTIC_CACERT", CA));
     return List.of(
         new HostFile(
@@ -122,6 +118,32 @@ public final class BackupFiles {
             .ca()
             .map(pem -> new HostFile(CA, "600", pem, HostFile.BYTES))
             .orElse(HostFile.absent(CA)));
+  }
+
+  /** What restic needs to open the repositories, in a new map. */
+  static Map<String, String> variables(
+      VolumeBackupSpec backup, BucketAccess access, Map<String, String> environment) {
+    Map<String, String> variables = new TreeMap<>();
+    variables.put("AWS_ACCESS_KEY_ID", access.accessKey());
+    variables.put("AWS_SECRET_ACCESS_KEY", access.secretKey());
+    variables.put("AWS_DEFAULT_REGION", backup.bucket().signingRegion());
+    variables.put("BUCKET_URL", backup.bucket().url().toString());
+    variables.put(
+        "RESTIC_PASSWORD", backup.password().reveal("volumes.backup.password", environment));
+    return variables;
+  }
+
+  /** The claims that have a directory in the bucket, sorted by name. */
+  static List<ClaimName> claimsIn(BucketSpec spec) throws InterruptedException {
+    try (Bucket bucket = openBucket(spec)) {
+      List<String> names = new ArrayList<>();
+      for (String namespace : bucket.directories("")) {
+        bucket
+            .directories(namespace)
+            .forEach(directory -> names.add(directory.replaceFirst("/$", "")));
+      }
+      return names.stream().filter(ClaimName::isValid).sorted().map(ClaimName::parse).toList();
+    }
   }
 
   static Bucket openBucket(BucketSpec spec) {

@@ -2,7 +2,6 @@ package dev.mainstay.features.volumes.backup;
 
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
-import dev.mainstay.cluster.etcd.bucket.Bucket;
 import dev.mainstay.cluster.nodes.data.ClaimName;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -17,7 +16,6 @@ import dev.mainstay.features.volumes.Transfer;
 import dev.mainstay.features.volumes.Volume;
 import dev.mainstay.features.volumes.VolumeContext;
 import dev.mainstay.features.volumes.VolumeError;
-import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
@@ -150,15 +148,8 @@ public record VolumeBackups(VolumeContext context) {
   }
 
   private List<ClaimName> claimsInBucket(List<Problem> problems) throws InterruptedException {
-    BucketSpec spec = VolumeBackupKeys.of(context.spec()).orElseThrow().bucket();
-    try (Bucket bucket = BackupFiles.openBucket(spec)) {
-      List<String> names = new ArrayList<>();
-      for (String namespace : bucket.directories("")) {
-        bucket
-            .directories(namespace)
-            .forEach(directory -> names.add(directory.replaceFirst("/$", "")));
-      }
-      return names.stream().filter(ClaimName::isValid).sorted().map(ClaimName::parse).toList();
+    try {
+      return BackupFiles.claimsIn(VolumeBackupKeys.of(context.spec()).orElseThrow().bucket());
     } catch (Failure.Failed | Failure.InvalidFile unlisted) {
       problems.add(
           Problem.warning(

@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  */
 public final class ChooseSnapshot {
   /** The clocks of a node and of this machine may differ by this much. */
-  private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
+  public static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
   private ChooseSnapshot() {}
 

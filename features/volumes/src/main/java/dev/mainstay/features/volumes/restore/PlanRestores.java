@@ -297,14 +297,7 @@ public final class PlanRestores {
               "Run %s, and import the file `dump` from that new claim.",
               mainstay("volumes restore " + from + " --as " + from + "-dump")));
     }
-    JsonNode volume =
-        volumes.volumeFor(
-            to,
-            new PersistentVolumes.Properties(
-                snapshot.tag(Snapshot.STORAGE_CLASS),
-                snapshot.tag(Snapshot.CAPACITY),
-                List.of(snapshot.tag(Snapshot.ACCESS_MODES).split("[+]", -1)),
-                snapshot.reclaimPolicy().orElse("")));
+    JsonNode volume = volumes.volumeFor(to, PersistentVolumes.Properties.of(snapshot));
     if (request.as().isPresent()
         && context.find("/api/v1/namespaces/" + to.namespace()).isEmpty()) {
       throw new Failure.Usage(

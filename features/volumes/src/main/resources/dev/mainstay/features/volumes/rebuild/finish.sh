@@ -1,0 +1,5 @@
+# Deletes the record $1 of a rebuild.
+# Needs: step-lock
+one_at_a_time
+rm -f "$1"
+sync "${1%/*}"
