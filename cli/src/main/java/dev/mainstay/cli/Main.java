@@ -14,6 +14,7 @@ import dev.mainstay.cli.commands.InitCommand;
 import dev.mainstay.cli.commands.KubeconfigCommand;
 import dev.mainstay.cli.commands.LogsCommand;
 import dev.mainstay.cli.commands.PlanCommand;
+import dev.mainstay.cli.commands.RebuildCommand;
 import dev.mainstay.cli.commands.ReleaseCommand;
 import dev.mainstay.cli.commands.ResetCommand;
 import dev.mainstay.cli.commands.RunsCommand;
@@ -239,6 +240,7 @@ public record Main(Session session) implements SessionCommand.Root {
     all.put("certs", CertsCommand::new);
     all.put("etcd", EtcdCommand::new);
     all.put("volumes", VolumesCommand::new);
+    all.put("rebuild", RebuildCommand::new);
     all.put("secrets", SecretsCommand::new);
     all.put("runs", RunsCommand::new);
     all.put("release", ReleaseCommand::new);

@@ -266,7 +266,7 @@ final class ArchitectureTest {
   void onlyOperationsStartTheLoop() {
     assertThat(CLASSES.get(ApplyLoop.class).getConstructorCallsToSelf())
         .map(call -> call.getOriginOwner().getSimpleName())
-        .containsOnly("ApplyOperation", "RestoreOperation", "TaskRun");
+        .containsOnly("ApplyOperation", "RebuildOperation", "RestoreOperation", "TaskRun");
   }
 
   @Test

@@ -63,7 +63,7 @@ public final class RestoreOperation implements Operation {
    * The add-ons return with the backup. A chart that is unavailable must not keep nodes from
    * joining.
    */
-  private static final RunOptions REJOIN =
+  public static final RunOptions REJOIN =
       RunOptions.NONE.without(Scope.Work.ADDONS).without(Scope.Work.LOAD_BALANCER);
 
   private final ManagedCluster cluster;
@@ -231,7 +231,8 @@ public final class RestoreOperation implements Operation {
         (_, _) -> Map.of());
   }
 
-  private static ApplyContext firstMaster(ClusterBackup from) {
+  /** The plan that creates the first master from a backup, and prepares the other new hosts. */
+  public static ApplyContext firstMaster(ClusterBackup from) {
     return ApplyContext.of(
         REJOIN.rebuildingFrom(from).onlyPhases(List.of("hosts", "masters/init")),
         Consent.Level.REVIEWED);

@@ -83,9 +83,11 @@ public final class InitCommand extends ClusterCommand {
         options.json()
             ? Json.text(InitJson.of(file, key))
             : Message.of(
-                "Wrote %s. The key %s decrypts its etcd backups.\n"
-                    + "    %s\n"
-                    + "    %s. Then run %s, %s and %s.",
+                """
+                Wrote %s. The key %s decrypts its etcd backups.
+                    %s
+                    %s. Then run %s, %s and %s.\
+                """,
                 file,
                 key.file(),
                 key.advice(),

@@ -31,6 +31,7 @@ public record SuggestedCommands(String program, String file) {
           "kubeconfig",
           "logs",
           "plan",
+          "rebuild",
           "release",
           "reset",
           "runs",

@@ -10,16 +10,17 @@ import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterHome;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * A cluster as operations see it: its cluster file, and the means to reach its hosts and artifacts.
@@ -120,12 +121,19 @@ public record ManagedCluster(
    * @param replaced the nodes that may present a new host key at their address in the cluster file
    */
   public Hosts connect(Set<NodeName> replaced) {
-    Map<NodeName, Address> addresses = new HashMap<>();
-    spec.nodes().stream()
-        .filter(node -> replaced.contains(node.name()))
-        .forEach(node -> addresses.put(node.name(), node.address()));
     // every operation connects before it writes to this directory
     home().keepOutOfGit();
-    return transport.apply(new KnownHosts(home().knownHosts()).replacing(addresses));
+    return transport.apply(new KnownHosts(home().knownHosts()).replacing(addresses(replaced)));
+  }
+
+  /** The same cluster, in all of whose connections these nodes may present a new host key. */
+  public ManagedCluster replacing(Set<NodeName> replaced) {
+    return through(known -> transport.apply(known.replacing(addresses(replaced))));
+  }
+
+  private Map<NodeName, Address> addresses(Set<NodeName> names) {
+    return spec.nodes().stream()
+        .filter(node -> names.contains(node.name()))
+        .collect(Collectors.toMap(NodeSpec::name, NodeSpec::address));
   }
 }

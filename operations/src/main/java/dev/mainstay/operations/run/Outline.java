@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 public final class Outline {
   /** The action of a step of an outline. */
   public interface Part extends Action {
-    /** The first of its rounds. This does not observe anything yet. */
-    Round first();
+    /** The first of its rounds. A failure ends the step. */
+    Round first() throws InterruptedException;
   }
 
   private final Round round;
@@ -68,10 +68,12 @@ public final class Outline {
       } else {
         start = System.nanoTime();
         tell(listener -> listener.started(step()));
-        if (unrecorded.isEmpty()) {
+        try {
+          Failure.throwIfPresent(unrecorded);
           return Optional.of(((Part) step().action()).first());
+        } catch (RuntimeException | InterruptedException failed) {
+          endStep(Optional.of(StepResult.failureOf(failed)));
         }
-        endStep(unrecorded);
       }
     }
     return Optional.empty();

@@ -26,6 +26,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +64,11 @@ record FindServerChanges(
   }
 
   ServerChanges find(Consent.Level level) throws InterruptedException {
-    Inventory inventory = inventory();
+    return find(inventory(), level);
+  }
+
+  /** The same for an inventory that the caller has taken and accepted. */
+  ServerChanges find(Inventory inventory, Consent.Level level) throws InterruptedException {
     Consent consent = request.replacing(replaced()).consent(level);
     if (!inventory.doubt().isEmpty()) {
       return inDoubt(inventory, consent);
@@ -71,8 +76,12 @@ record FindServerChanges(
     ServerSteps steps;
     ServerPlan wanted;
     List<String> shared;
+    List<Problem> warnings = new ArrayList<>();
     try {
       steps = steps(inventory);
+      if (OwnLoadBalancer.isWanted(file()) && inventory.balancer().isPresent()) {
+        new OwnLoadBalancer(steps.servers()).warning().ifPresent(warnings::add);
+      }
       wanted = orderable(withData(inventory, steps.prices()));
       shared =
           failedOrder.isEmpty() && canAffordBalancer(wanted, inventory, steps.prices())
@@ -91,9 +100,9 @@ record FindServerChanges(
     if (!wanted.orders().isEmpty()) {
       steps = provided.withEarlierAdministrators(steps, inventory.current(file()));
     }
-    List<Problem> lockouts = provided.lockouts(inventory);
+    warnings.addAll(provided.lockouts(inventory));
     ServerChanges changes =
-        new ServerChanges(this, inventory, steps, wanted, gate, shared, lockouts);
+        new ServerChanges(this, inventory, steps, wanted, gate, shared, warnings);
     if (inventory.state() != State.RUNNING) {
       Failure.throwIfPresent(changes.plan().shortage());
       return changes;
@@ -106,7 +115,7 @@ record FindServerChanges(
             wanted,
             new RemovalGate(consent, false, true),
             shared,
-            lockouts);
+            warnings);
     return lacksSuccessors(changes.plan(), waiting) ? waiting : changes;
   }
 
@@ -116,13 +125,19 @@ record FindServerChanges(
     if (!inventory.doubt().isEmpty()) {
       return Optional.of(inventory.refusal().asProblem().asWarning());
     }
-    ServerSteps steps = steps(inventory);
-    Failure.throwIfPresent(
-        orderable(plan(inventory, steps.prices(), Map.of(), Map.of()))
-            .within(file().get(NodeGroups.KEY).maxMonthly(), inventory, steps.prices())
-            .shortage());
-    steps.prepare(true);
+    var _ = check(inventory);
     return Optional.empty();
+  }
+
+  /** Fails unless the servers that {@code inventory} is missing can be ordered. */
+  ServerPlan.Summary check(Inventory inventory) throws InterruptedException {
+    ServerSteps steps = steps(inventory);
+    ServerPlan plan =
+        orderable(plan(inventory, steps.prices(), Map.of(), Map.of()))
+            .within(file().get(NodeGroups.KEY).maxMonthly(), inventory, steps.prices());
+    Failure.throwIfPresent(plan.shortage());
+    steps.prepare(true);
+    return plan.summary(inventory, steps.prices());
   }
 
   private Inventory inventory() throws InterruptedException {

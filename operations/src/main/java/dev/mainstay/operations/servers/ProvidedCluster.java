@@ -112,6 +112,27 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
     }
   }
 
+  /**
+   * Lets this machine remember the nodes that a backup has, unless it knows later ones. New servers
+   * then get names that the cluster has never used, and surviving ones are recognized.
+   */
+  void learnFrom(ClusterSpec stored, String clusterId) {
+    Inventory backedUp =
+        new StoredCluster(stored.masters().getFirst(), clusterId, stored).asInventory(file());
+    String id =
+        Optional.of(file().get(NodeGroups.KEY).id())
+            .filter(given -> !given.isEmpty())
+            .orElse(backedUp.id());
+    Inventory known = remembered().inventory();
+    if (!known.isProven()
+        || (known.id().equals(id)
+            && known.last().entrySet().stream()
+                .allMatch(
+                    last -> last.getValue() <= backedUp.last().getOrDefault(last.getKey(), 0)))) {
+      remember(backedUp.owning(id));
+    }
+  }
+
   /** The cluster as its file specifies it. */
   public ClusterSpec file() {
     return cluster.spec();

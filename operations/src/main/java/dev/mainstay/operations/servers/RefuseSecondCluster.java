@@ -62,17 +62,12 @@ record RefuseSecondCluster(ProvidedCluster provided, Inventory inventory) {
         ServerError.MASTER_SERVERS_LOST,
         "cluster %s was created earlier, but none of its masters is left"
             .formatted(provided.file().name()),
-        hasMasters()
-            ? Message.of(
-                "New servers are ready. To rebuild the cluster on them, run %s. To start over, run"
-                    + " %s.",
-                mainstay("etcd restore FILE"), mainstay("destroy"))
-            : Message.of(
-                "Nothing was changed. Check that the credentials belong to the right project. If"
-                    + " the masters are permanently lost, run %s and then %s. To start over, run"
-                    + " %s.",
-                mainstay("apply --only servers/create"),
-                mainstay("etcd restore FILE"),
-                mainstay("destroy")));
+        Message.of(
+            "%s If the masters are permanently lost, run %s. To start over, run %s.",
+            hasMasters()
+                ? "New servers are ready."
+                : "Nothing was changed. Check that the credentials belong to the right project.",
+            mainstay("rebuild --identity KEY"),
+            mainstay("destroy")));
   }
 }

@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  *
  * @param wanted what the cluster file asks for, before the {@code gate} has decided
  * @param shared the changes of the provider's network and firewall
- * @param lockouts the warning if that firewall excludes this machine
+ * @param ofShared the warnings about those resources, such as a firewall that excludes this machine
  */
 record ServerChanges(
     FindServerChanges finder,
@@ -56,7 +56,7 @@ record ServerChanges(
     ServerPlan wanted,
     RemovalGate gate,
     List<String> shared,
-    List<Problem> lockouts) {
+    List<Problem> ofShared) {
   RunOptions request() {
     return finder.request();
   }
@@ -179,9 +179,9 @@ record ServerChanges(
   private List<Problem> warnings() {
     ServerHealth health = new ServerHealth(file(), inventory);
     if (!inventory.doubt().isEmpty()) {
-      return Stream.concat(lockouts.stream(), health.problems(steps.prices()).stream()).toList();
+      return Stream.concat(ofShared.stream(), health.problems(steps.prices()).stream()).toList();
     }
-    List<Problem> warnings = new ArrayList<>(lockouts);
+    List<Problem> warnings = new ArrayList<>(ofShared);
     warnings.addAll(PlannedZones.warnings(file(), inventory, confirmed()));
     health.unusedBalancer().ifPresent(warnings::add);
     addressChange().ifPresent(warnings::add);

@@ -100,7 +100,7 @@ public record ServerRounds(ProvidedCluster provided, PlanRunner runner) {
     return now;
   }
 
-  private Round choose(ServerChanges now, boolean postponesOrders) throws InterruptedException {
+  Round choose(ServerChanges now, boolean postponesOrders) throws InterruptedException {
     if (!now.finder().onlyCreates()) {
       Failure.throwIfPresent(now.held().immediate());
     }

@@ -177,6 +177,7 @@ final class ScriptsTest {
           "volumes/move/open",
           "volumes/move/receive",
           "volumes/move/send",
+          "volumes/rebuild/read",
           "volumes/unused");
 
   private static String own(String name) throws IOException {

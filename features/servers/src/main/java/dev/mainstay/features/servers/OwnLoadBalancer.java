@@ -12,6 +12,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.Problem;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
 import java.time.Duration;
@@ -48,6 +49,16 @@ public record OwnLoadBalancer(OwnServers servers) {
             unsupported("the provider offers no load balancer for " + targets() + " targets"));
   }
 
+  /** A wrong setting of a load balancer that exists must not stop the repair of a node. */
+  public Optional<Problem> warning() throws InterruptedException {
+    try {
+      verify();
+      return Optional.empty();
+    } catch (Failure.Refused wrong) {
+      return Optional.of(wrong.asProblem().asWarning());
+    }
+  }
+
   private void verify() throws InterruptedException {
     api()
         .verify(
@@ -67,7 +78,6 @@ public record OwnLoadBalancer(OwnServers servers) {
     if (!isWanted(servers.file())) {
       return Optional.empty();
     }
-    verify();
     Optional<LoadBalancer> balancer = find();
     if (balancer.map(LoadBalancer::isComplete).orElse(priced.isEmpty())) {
       return Optional.empty();

@@ -35,10 +35,15 @@ public record StoredCluster(NodeSpec master, String clusterId, ClusterSpec spec)
 
   /** What a machine can remember after its user has named this master. */
   public Inventory toRemember(ClusterSpec file) {
-    NodeGroups groups = spec.get(NodeGroups.KEY);
-    if (!List.of("", groups.id()).contains(file.get(NodeGroups.KEY).id())) {
+    if (!List.of("", spec.get(NodeGroups.KEY).id()).contains(file.get(NodeGroups.KEY).id())) {
       throw otherCluster(file, master);
     }
+    return asInventory(file);
+  }
+
+  /** Its members and their highest numbers, without any server. */
+  public Inventory asInventory(ClusterSpec file) {
+    NodeGroups groups = spec.get(NodeGroups.KEY);
     return Inventory.of(
         new Ownership(groups.id().isEmpty() ? clusterId : groups.id(), true),
         new Listing(List.of(), Set.of(), ""),
