@@ -48,5 +48,16 @@
         `)
       </section>
     </div>
+    <section class="card" id="rebuild">
+      <h2>Rebuild</h2>
+      <p class="muted">If all masters are permanently lost, create the missing servers, and restore etcd and the volumes from their buckets. Everything written since those backups is lost. A rebuild needs the secret <code>age-identity</code>. Plan it again to continue an unfinished rebuild.</p>
+      @template.parts.start(frame = frame, kind = RunKind.REBUILD, button = "Plan the rebuild", body = @`
+        <label>Backups until<input name="at" placeholder="2027-01-31T12:00:00Z" autocomplete="off"></label>
+        <label>Nodes with a new machine<input name="replace" placeholder="m1, w1" autocomplete="off" autocapitalize="off"></label>
+        <label>Claims that may start empty<input name="acceptLoss" placeholder="NAMESPACE/NAME" autocomplete="off" autocapitalize="off"></label>
+        <label>Revision with new addresses<input name="revision" type="number" min="1" placeholder="the current one"></label>
+      `)
+      <p class="muted small">All fields are optional. Separate several names with commas. Name each node that has a new machine at its old address, and each unreachable server that you give up.</p>
+    </section>
   @endif
 `)

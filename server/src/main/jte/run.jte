@@ -77,10 +77,10 @@
       @for(String note : review.get().notes())<p class="notice idle">@template.parts.text(frame = frame, text = note)</p>@endfor
       @for(var key : run.request().trust().entrySet())<p class="notice idle">Trusts the new SSH host key of <strong>${key.getKey()}</strong>: <code>${key.getValue()}</code></p>@endfor
       @if(!Show.all(plan.problems()).isEmpty())
-        @template.parts.problems(frame = frame, problems = Show.all(plan.problems()))
+        @template.parts.problems(frame = frame.about(run.request().kind()), problems = Show.all(plan.problems()))
       @endif
       @if(plan.changes() > 0)
-        @template.parts.plan(plan = plan)
+        @template.parts.plan(plan = plan, showsDetails = run.request().kind() == RunKind.REBUILD)
       @endif
       @if(!Show.all(plan.files()).isEmpty())
         <details class="files">

@@ -4,6 +4,7 @@
 @import dev.mainstay.server.pages.Timeline
 @import dev.mainstay.server.runs.Progress
 @import dev.mainstay.server.runs.Run
+@import dev.mainstay.server.runs.RunKind
 @import dev.mainstay.server.runs.RunState
 @import dev.mainstay.server.storage.Words
 @import java.util.List
@@ -18,7 +19,7 @@
     @if(run.isStopping() && !state.isFinal())
       The run stops when its current steps have finished.
     @elseif(!run.message().isEmpty())
-      @template.parts.text(frame = frame, text = run.message())
+      @template.parts.text(frame = frame.about(run.request().kind()), text = run.message())
     @elseif(state == RunState.PLANNING)
       Inspecting the hosts.
     @elseif(state == RunState.AWAITING_APPROVAL)
@@ -42,7 +43,8 @@
   @endif
   @if(!log.isEmpty())
     !{int shown = state.isFinal() ? log.size() : Math.min(12, log.size());}
-    <details open="${state != RunState.SUCCEEDED}">
+    <%-- The log of a rebuild ends with the DNS records that the user must set. --%>
+    <details open="${state != RunState.SUCCEEDED || run.request().kind() == RunKind.REBUILD}">
       <summary>${shown < log.size() ? "Log, last " + shown + " lines" : "Log"}</summary>
       <pre class="log">@for(Progress.LogLine line : log.subList(log.size() - shown, log.size()))<span><time datetime="${line.at().toString()}" data-style="clock">${Show.time(line.at())}</time> ${line.line()}</span>@endfor</pre>
     </details>

@@ -16,6 +16,7 @@ public final class Advice {
   private static final Set<String> OPTIONS_WITHOUT_CONTROL =
       Set.of(
           "--accept-loss",
+          "--check",
           "--drain-timeout",
           "--fence",
           "--for",
@@ -56,7 +57,9 @@ public final class Advice {
     Optional<SuggestedCommand> command = SuggestedCommand.parse(code);
     List<String> words = List.of(code.split(" ", -1));
     Optional<Control> control =
-        command.isPresent() ? Control.of(command.get()) : Control.ofOption(words);
+        command.isPresent()
+            ? Control.of(command.get())
+            : frame.isAboutRebuild() ? Control.ofRebuildOption(words) : Control.ofOption(words);
     if (control.isEmpty()) {
       boolean isMainstay =
           command.isPresent() || OPTIONS_WITHOUT_CONTROL.contains(words.getFirst());

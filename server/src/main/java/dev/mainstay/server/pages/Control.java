@@ -49,6 +49,8 @@ record Control(String label, String choice, Place place) {
       case "etcd" -> etcd(second);
       case "volumes" -> volumes(second, words.subList(Math.min(2, words.size()), words.size()));
       case "logs" -> logs(second, word(words, 2));
+      case "rebuild" ->
+          control("Plan the rebuild", BACKUPS).filter(_ -> !words.contains("--check"));
       case "kubeconfig" -> control("Download", ACCESS);
       case "drill" -> control("Plan the drill", DRILLS).filter(_ -> !second.equals("node-down"));
       default -> exactly(command);
@@ -82,6 +84,19 @@ record Control(String label, String choice, Place place) {
       case "--ask-sudo-password" -> control("Set the secret", " for sudo-password", SETTINGS);
       case "--accept-new-host-keys" -> control("Trust and plan again", PLANNED);
       default -> Optional.empty();
+    };
+  }
+
+  /** The same in a message of a rebuild, which has its own fields for some options. */
+  static Optional<Control> ofRebuildOption(List<String> words) {
+    String values =
+        words.stream().filter(word -> !word.startsWith("-")).collect(Collectors.joining(", "));
+    String choice = values.isEmpty() ? "" : " with " + values;
+    return switch (words.getFirst()) {
+      case "--at" -> control("Backups until", BACKUPS);
+      case "--replace" -> control("Nodes with a new machine", choice, BACKUPS);
+      case "--accept-loss" -> control("Claims that may start empty", choice, BACKUPS);
+      default -> ofOption(words);
     };
   }
 

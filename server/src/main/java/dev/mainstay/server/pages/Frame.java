@@ -3,6 +3,7 @@ package dev.mainstay.server.pages;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Caller;
 import dev.mainstay.server.http.Role;
+import dev.mainstay.server.runs.RunKind;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -11,11 +12,17 @@ import java.util.function.Predicate;
  *
  * @param cluster the one in the path; empty on the pages of the server
  * @param hasVolumes whether it has the add-on local-storage; false for a part that is refreshed
+ * @param isAboutRebuild whether the options in its messages are those of a rebuild
  */
 public record Frame(
-    Optional<Caller> user, String csrf, String cluster, String path, boolean hasVolumes) {
+    Optional<Caller> user,
+    String csrf,
+    String cluster,
+    String path,
+    boolean hasVolumes,
+    boolean isAboutRebuild) {
   /** For a page without a request. */
-  public static final Frame ANONYMOUS = new Frame(Optional.empty(), "", "", "", false);
+  public static final Frame ANONYMOUS = new Frame(Optional.empty(), "", "", "", false, false);
 
   static Frame of(Call call) {
     return of(call, _ -> false);
@@ -28,7 +35,13 @@ public record Frame(
         call.user().isPresent() ? call.csrfToken() : "",
         cluster,
         call.path(),
-        !cluster.isEmpty() && hasVolumes.test(cluster));
+        !cluster.isEmpty() && hasVolumes.test(cluster),
+        false);
+  }
+
+  /** This frame, for the messages of a run of that {@code kind}. */
+  public Frame about(RunKind kind) {
+    return new Frame(user, csrf, cluster, path, hasVolumes, kind == RunKind.REBUILD);
   }
 
   /** The path of the cluster's first page. */

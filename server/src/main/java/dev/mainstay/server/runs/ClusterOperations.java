@@ -2,6 +2,8 @@ package dev.mainstay.server.runs;
 
 import dev.mainstay.cluster.changes.RunOptions;
 import dev.mainstay.cluster.gate.VolumeHandling;
+import dev.mainstay.model.ClusterFileError;
+import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.ApplyRequest;
@@ -14,6 +16,8 @@ import dev.mainstay.operations.UndoOperation;
 import dev.mainstay.operations.apply.NodeOptions;
 import dev.mainstay.operations.autopilot.AutopilotOperation;
 import dev.mainstay.operations.autopilot.Task;
+import dev.mainstay.operations.rebuild.RebuildOperation;
+import dev.mainstay.operations.rebuild.RebuildRequest;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.Operation;
 import dev.mainstay.operations.run.Preview;
@@ -21,6 +25,7 @@ import dev.mainstay.operations.servers.DestroyOperation;
 import dev.mainstay.operations.servers.DestroyRequest;
 import dev.mainstay.operations.volumes.VolumeOperation;
 import dev.mainstay.server.clusters.Workspace;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -55,6 +60,8 @@ public record ClusterOperations(Backups backups) implements RunOperations {
               names(request.replace()));
       case RECOVER -> new RecoverOperation(cluster, names(request.lost()));
       case UNDO -> new UndoOperation(cluster, names(request.lost()));
+      case REBUILD ->
+          new RebuildOperation(cluster, rebuild(request, workspace), backups.of(cluster));
       case RESET -> new ResetOperation(cluster);
       case DESTROY ->
           new DestroyOperation(
@@ -99,6 +106,21 @@ public record ClusterOperations(Backups backups) implements RunOperations {
                 .rebooting(names(request.reboot()))
                 .removing(names(removable))
                 .handlingVolumes(request.volumes().orElse(VolumeHandling.DEFAULT))));
+  }
+
+  static RebuildRequest rebuild(RunRequest request, Workspace workspace) {
+    Path identity =
+        workspace
+            .ageIdentity()
+            .orElseThrow(() ->
+                new Failure.InvalidFile(
+                    ClusterFileError.SECRET_UNAVAILABLE,
+                    "a rebuild must decrypt the etcd backup, but the console has no secret named"
+                        + " age-identity",
+                    "Add the private key for `etcd.backup.recipient` as that secret in the settings"
+                        + " of the cluster."));
+    return new RebuildRequest(
+        identity, request.at(), names(request.replace()), Set.copyOf(request.mayStartEmpty()));
   }
 
   private static Set<NodeName> names(List<String> names) {

@@ -13,6 +13,7 @@ public enum RunKind {
   RESTORE("Restore etcd", Role.ADMIN),
   RECOVER("Recover etcd", Role.ADMIN),
   UNDO("Undo a restore", Role.ADMIN),
+  REBUILD("Rebuild the cluster", Role.ADMIN),
   RESET("Reset the cluster", Role.ADMIN),
   DESTROY("Delete the servers", Role.ADMIN),
   VOLUME_BACKUP("Back up volumes", Role.OPERATOR),
@@ -47,6 +48,11 @@ public enum RunKind {
   /** A backup changes nothing in the cluster, so it has no plan. */
   boolean isBackup() {
     return this == BACKUP || this == VOLUME_BACKUP;
+  }
+
+  /** Whether it brings the whole cluster in line with its revision and its secrets. */
+  boolean appliesFiles() {
+    return this == APPLY || this == REBUILD;
   }
 
   public boolean isAboutVolumes() {

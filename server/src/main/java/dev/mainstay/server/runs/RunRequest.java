@@ -11,11 +11,13 @@ import dev.mainstay.features.volumes.restore.RestoreRequest;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.DrillRequest;
 import dev.mainstay.operations.apply.NodeOptions;
+import dev.mainstay.operations.rebuild.RebuildRequest;
 import dev.mainstay.server.http.Field;
 import dev.mainstay.server.http.Input;
 import dev.mainstay.server.http.Rejected;
 import dev.mainstay.server.http.Role;
 import dev.mainstay.server.storage.Words;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +40,9 @@ public record RunRequest(
     Optional<String> claim,
     Optional<String> newClaim,
     Optional<VolumeHandling> volumes,
-    Optional<String> copy) {
+    Optional<String> copy,
+    Optional<Instant> at,
+    Optional<List<String>> acceptLoss) {
 
   private static final String DEFAULT_DURATION = "20s";
 
@@ -54,6 +58,8 @@ public record RunRequest(
           Optional.empty(),
           Optional.empty(),
           Map.of(),
+          Optional.empty(),
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
@@ -100,7 +106,9 @@ public record RunRequest(
                               .collect(Collectors.joining(", "))
                           + "."),
                   Field.optional(
-                      "replace", LIST, "For apply and restore: the nodes that get a new machine."),
+                      "replace",
+                      LIST,
+                      "For apply, restore and rebuild: the nodes that get a new machine."),
                   Field.optional("reboot", LIST, "For apply: the nodes to reboot."),
                   Field.optional(
                       "lost", LIST, "For recover and undo: the masters that are permanently lost."),
@@ -129,6 +137,16 @@ public record RunRequest(
                       "For volume-restore and volume-discard: the ID of one unused copy, as in"
                           + " copyDetails. Without it, volume-discard deletes all copies of the"
                           + " claim, except those of an earlier claim with its name."),
+                  Field.optional(
+                      "at",
+                      TEXT,
+                      "For rebuild: use the last backups until this time, such as"
+                          + " 2027-01-31T12:00:00Z. The default is the latest backups."),
+                  Field.optional(
+                      "acceptLoss",
+                      LIST,
+                      "For rebuild: the claims that may start empty if they have no usable backup,"
+                          + " as NAMESPACE/NAME. The approval must also accept each loss."),
                   VOLUMES,
                   TRUST),
               DRILL.stream())
@@ -138,11 +156,12 @@ public record RunRequest(
   public static RunRequest of(RunKind kind, Input input) {
     boolean isDrill = kind == RunKind.DRILL;
     boolean restoresVolume = kind == RunKind.VOLUME_RESTORE;
+    boolean isRebuild = kind == RunKind.REBUILD;
     boolean hasTarget = isDrill || restoresVolume || kind == RunKind.VOLUME_MOVE;
     RunRequest request =
         new RunRequest(
             kind,
-            nodes(input, "replace", kind == RunKind.APPLY || kind == RunKind.RESTORE),
+            nodes(input, "replace", kind == RunKind.APPLY || kind == RunKind.RESTORE || isRebuild),
             nodes(input, "reboot", kind == RunKind.APPLY),
             nodes(input, "lost", kind == RunKind.RECOVER || kind == RunKind.UNDO),
             kind == RunKind.RENEW_CERTIFICATES && input.flag("all"),
@@ -160,13 +179,16 @@ public record RunRequest(
                 : optional(input, "claim", kind.isAboutVolumes()),
             optional(input, "newClaim", restoresVolume),
             Optional.empty(),
-            optional(input, "copy", restoresVolume || kind == RunKind.VOLUME_DISCARD));
+            optional(input, "copy", restoresVolume || kind == RunKind.VOLUME_DISCARD),
+            optional(input, "at", isRebuild).map(RebuildRequest::time),
+            Optional.of(names(input, "acceptLoss", isRebuild)).filter(claims -> !claims.isEmpty()));
     if (isDrill) {
       request.drill();
     } else {
       NodeOptions.parse("target", request.target.stream().toList());
     }
     request.claim.ifPresent(ClaimName::parse);
+    request.mayStartEmpty().forEach(ClaimName::parse);
     // A blank ID must not turn the discard of one copy into that of all.
     if (input.has("copy") && !request.copy.orElse("").matches("[0-9a-f]{8}")) {
       throw Rejected.invalid(
@@ -191,11 +213,22 @@ public record RunRequest(
     return Rejected.invalid(field + " does not apply to this kind of run", "Remove the field.");
   }
 
-  private static List<String> nodes(Input input, String field, boolean applies) {
-    List<String> names = input.list(field);
+  /** A form can send several names in one text field. */
+  private static List<String> names(Input input, String field, boolean applies) {
+    List<String> names =
+        input.list(field).stream()
+            .flatMap(line -> Stream.of(line.split("[\\s,]+", -1)))
+            .filter(name -> !name.isEmpty())
+            .distinct()
+            .toList();
     if (!applies && !names.isEmpty()) {
       throw doesNotApply(field);
     }
+    return names;
+  }
+
+  private static List<String> nodes(Input input, String field, boolean applies) {
+    List<String> names = names(input, field, applies);
     NodeOptions.parse(field, names);
     return names;
   }
@@ -220,8 +253,22 @@ public record RunRequest(
           "Trust the keys in an apply.");
     }
     return new RunRequest(
-        kind, replace, reboot, lost, all, backup, fault, target, duration, keys, claim, newClaim,
-        volumes, copy);
+        kind,
+        replace,
+        reboot,
+        lost,
+        all,
+        backup,
+        fault,
+        target,
+        duration,
+        keys,
+        claim,
+        newClaim,
+        volumes,
+        copy,
+        at,
+        acceptLoss);
   }
 
   /** This request with the field {@link #VOLUMES}, if {@code input} has it. */
@@ -233,8 +280,22 @@ public record RunRequest(
         Optional.of(input.choice("volumes", VolumeHandling.class))
             .filter(choice -> choice != VolumeHandling.DEFAULT);
     return new RunRequest(
-        kind, replace, reboot, lost, all, backup, fault, target, duration, trust, claim, newClaim,
-        handling, copy);
+        kind,
+        replace,
+        reboot,
+        lost,
+        all,
+        backup,
+        fault,
+        target,
+        duration,
+        trust,
+        claim,
+        newClaim,
+        handling,
+        copy,
+        at,
+        acceptLoss);
   }
 
   RunRequest replacing(String node) {
@@ -244,8 +305,22 @@ public record RunRequest(
 
   RunRequest withNodes(List<String> replaced, List<String> rebooted) {
     return new RunRequest(
-        kind, replaced, rebooted, lost, all, backup, fault, target, duration, trust, claim,
-        newClaim, volumes, copy);
+        kind,
+        replaced,
+        rebooted,
+        lost,
+        all,
+        backup,
+        fault,
+        target,
+        duration,
+        trust,
+        claim,
+        newClaim,
+        volumes,
+        copy,
+        at,
+        acceptLoss);
   }
 
   /**
@@ -290,6 +365,11 @@ public record RunRequest(
         copy.orElse(""));
   }
 
+  /** The claims to which a rebuild may give an empty volume. */
+  List<String> mayStartEmpty() {
+    return acceptLoss.orElse(List.of());
+  }
+
   /** The options as a short phrase; empty if there are none. */
   public String options() {
     return Stream.of(
@@ -298,6 +378,8 @@ public record RunRequest(
             lost.stream().map("without "::concat),
             Stream.of("all").filter(_ -> all),
             volumes.stream().map(handling -> Words.of(handling) + " volumes"),
+            at.stream().map(time -> "backups until " + time),
+            mayStartEmpty().stream().map(name -> name + " may start empty"),
             claim.stream(),
             backup.stream(),
             copy.stream().map("copy "::concat),

@@ -17,6 +17,7 @@ import dev.mainstay.features.drill.Fault;
 import dev.mainstay.features.drill.RunDrill;
 import dev.mainstay.features.volumes.VolumeError;
 import dev.mainstay.features.volumes.backup.VolumeBackups;
+import dev.mainstay.features.volumes.rebuild.RebuildError;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
@@ -58,6 +59,9 @@ final class RunWork {
 
   private static final String ABANDONS_VOLUMES =
       "The volumes of the nodes that are removed or replaced are neither moved nor restored.";
+
+  private static final String CLAIMS_WAIT =
+      "All steps have succeeded, and the cluster is running again, but some claims have no volume.";
 
   static final Outcome PLAN_CHANGED =
       new Outcome(
@@ -132,12 +136,14 @@ final class RunWork {
     }
     Preview planned = context.operations().plan(request, workspace, cluster);
     Proposal proposal = planned.proposal();
-    boolean hasDetails =
-        proposal.plan().steps().stream().anyMatch(step -> !Proposal.details(step).isEmpty());
+    // A rebuild generates no values, and a second plan would read all its backups again.
+    boolean mayGenerateValues =
+        request.kind() != RunKind.REBUILD
+            && proposal.plan().steps().stream().anyMatch(step -> !Proposal.details(step).isEmpty());
     ReviewedSteps steps =
         ReviewedSteps.of(
             proposal,
-            hasDetails
+            mayGenerateValues
                 ? context.operations().operation(request, workspace, cluster, List.of()).plan()
                 : proposal,
             workspace.secretsDigest());
@@ -151,7 +157,7 @@ final class RunWork {
             workspace.shown(PlanJson.of(proposal, Map.of()).with(planned.files()), PlanJson.class),
             Stream.of(
                     proposal.notes().stream().map(workspace::shown),
-                    newSecrets().filter(_ -> request.kind() == RunKind.APPLY),
+                    newSecrets().filter(_ -> request.kind().appliesFiles()),
                     Stream.of(REJOIN).filter(_ -> request.kind() == RunKind.RESTORE),
                     Stream.of(FIRST_OF_SEVERAL).filter(_ -> hasSequel))
                 .flatMap(notes -> notes)
@@ -271,6 +277,9 @@ final class RunWork {
           && (refused.code() == ChangeError.REMOVAL_NOT_CONFIRMED
               || refused.code() == LossError.LOSS_NOT_ACCEPTED)) {
         return notCovered(approved, hasStarted.get());
+      }
+      if (refused.code() == RebuildError.REBUILD_CLAIM_WAITS && hasStarted.get()) {
+        return new Outcome(RunState.FAILED, CLAIMS_WAIT + "\n" + workspace.describe(refused));
       }
       throw refused;
     } catch (Failure.Usage obsolete) {

@@ -156,12 +156,14 @@ public record Runs(Database database, Clusters clusters, AuditLog audit, Clock c
         time);
   }
 
-  /** When the last successful apply was requested; the epoch if there was none. */
+  /** When the last successful apply or rebuild was requested; the epoch if there was none. */
   Instant lastApplied(String cluster) {
-    return list(cluster, Optional.of(RunKind.APPLY), Long.MAX_VALUE).stream()
+    return Stream.of(RunKind.values())
+        .filter(RunKind::appliesFiles)
+        .flatMap(kind -> list(cluster, Optional.of(kind), Long.MAX_VALUE).stream())
         .filter(run -> run.state() == RunState.SUCCEEDED)
         .map(Run::requestedAt)
-        .findFirst()
+        .max(Instant::compareTo)
         .orElse(Instant.EPOCH);
   }
 

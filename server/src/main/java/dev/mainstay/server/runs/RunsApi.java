@@ -61,14 +61,15 @@ public record RunsApi(RunContext context, Revisions revisions, Authors authors, 
             "POST",
             RUNS,
             Access.PLANNER,
-            "Plan a run. A backup needs the role operator. Restore, recover, undo, reset,"
+            "Plan a run. A backup needs the role operator. Restore, recover, undo, rebuild, reset,"
                 + " volume-restore, volume-undo and volume-discard need the role admin.")
         .fields(RunRequest.FIELDS)
         .fields(Revisions.ORIGIN)
         .optional(
             "revision",
             NUMBER,
-            "For apply, restore and recover: the revision. The default is the current one.")
+            "For apply, restore, recover and rebuild: the revision. The default is the current"
+                + " one.")
         .returns(Run.class, this::create, (_, run) -> open(run));
     routes
         .api(
@@ -210,9 +211,10 @@ public record RunsApi(RunContext context, Revisions revisions, Authors authors, 
             .number("revision")
             .map(number -> clusters().revision(call.cluster(), number).number());
     if (revision.isPresent()
-        && !List.of(RunKind.APPLY, RunKind.RESTORE, RunKind.RECOVER).contains(request.kind())) {
+        && !List.of(RunKind.APPLY, RunKind.RESTORE, RunKind.RECOVER, RunKind.REBUILD)
+            .contains(request.kind())) {
       throw Rejected.invalid(
-          "only an apply, a restore or a recovery can use another revision",
+          "only an apply, a restore, a recovery or a rebuild can use another revision",
           "Remove the field revision.");
     }
     return request(call, request, revision);

@@ -6,6 +6,7 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.SuggestedCommand;
 import dev.mainstay.server.http.Calls;
 import dev.mainstay.server.http.Role;
+import dev.mainstay.server.runs.RunKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,7 @@ final class AdviceTest {
   @ValueSource(
       strings = {
         "verify",
+        "rebuild --check --identity KEY",
         "apply --search CIDR",
         "apply --reboot w1 --update-os w1",
         "drill node-down w1",
@@ -100,6 +102,16 @@ final class AdviceTest {
   }
 
   @Test
+  void theOptionsOfARebuildAreTheFieldsOfItsForm() {
+    Frame frame = Frame.of(Calls.of("ann", Role.ADMIN, 0)).about(RunKind.REBUILD);
+    assertThat(
+            Advice.parts("Add `--replace m1 --replace w1`.", frame).stream()
+                .map(Advice.Part::text)
+                .collect(Collectors.joining()))
+        .isEqualTo("Use “Nodes with a new machine” with m1, w1 on the Backups page.");
+  }
+
+  @Test
   void everyControlExistsInATemplate() throws IOException {
     StringBuilder templates = new StringBuilder();
     try (Stream<Path> files = Files.walk(Path.of("src/main/jte"))) {
@@ -113,7 +125,7 @@ final class AdviceTest {
         apply --reboot w1, apply --reboot-required, plan, check, status, autopilot resume, reset
         logs, logs etcd, logs w1 kubelet, certs list, certs renew, certs renew --all, runs list
         etcd members, etcd defrag, etcd backup, etcd backups, etcd restore FILE, etcd undo
-        etcd recover --lost m1, drill master-down m1, kubeconfig --merge
+        etcd recover --lost m1, drill master-down m1, kubeconfig --merge, rebuild --identity KEY
         volumes list, volumes backup, volumes backups, volumes move a/b --to w1, volumes undo a/b
         volumes restore a/b, volumes discard a/b, apply --move-volumes, apply --abandon-volumes
         volumes restore a/b --as a/c, volumes restore a/b --copy 1, volumes discard a/b --copy 1
@@ -124,13 +136,16 @@ final class AdviceTest {
             "--copy",
             "--as",
             "--lost",
+            "--at",
+            "--replace",
+            "--accept-loss",
             "--identity",
             "--ask-sudo-password",
             "--accept-new-host-keys");
     assertThat(
             Stream.concat(
                     Stream.of(commands.split(", |\n")).map(SuggestedCommand::new).map(Control::of),
-                    options.map(option -> Control.ofOption(List.of(option))))
+                    options.map(option -> Control.ofRebuildOption(List.of(option))))
                 .map(control -> control.orElseThrow().label()))
         .allMatch(label -> Pattern.compile("[\">]" + label + "[\"<]").matcher(templates).find());
   }

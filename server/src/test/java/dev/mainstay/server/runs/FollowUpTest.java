@@ -47,6 +47,8 @@ final class FollowUpTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     PlanJson.StepJson replaced =
         new PlanJson.StepJson(

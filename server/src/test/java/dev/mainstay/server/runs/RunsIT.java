@@ -40,6 +40,8 @@ final class RunsIT {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
           Optional.empty());
 
   @TempDir private Path directory = Path.of("");

@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /**
  * Mutable: a cluster that consists of kubelet settings. Its plans run through the real runner and
@@ -57,6 +58,7 @@ final class SimulatedCluster implements RunOperations {
   String secret = "";
   List<Loss> losses = List.of();
   Runnable beforeRun = () -> {};
+  Consumer<RunObserver> afterRun = _ -> {};
   int stepsUntilCrash = Integer.MAX_VALUE;
   Runnable afterStep = () -> {};
   Runnable beforeAutopilot = () -> {};
@@ -172,6 +174,7 @@ final class SimulatedCluster implements RunOperations {
         do {
           result = runner.run("apply", Set.of(), _ -> locked(gated(plan(), runner.consent())));
         } while (!stop.isRequested() && !result.steps().isEmpty());
+        afterRun.accept(observer);
         return runner.result();
       }
     };
