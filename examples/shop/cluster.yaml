@@ -8,21 +8,26 @@ provider:
   maxMonthly: 200
 masters: 3
 workers: {w: {count: 3}}
+kubelet: {allowedUnsafeSysctls: [net.ipv4.tcp_retries2]} # for operator-on-masters.yaml
 
 autopilot:
   replace: {after: 5m, perDay: 2}
 
 etcd:
   backup:
-    every: 1h
-    recipient: YOUR-PUBLIC-KEY # age-keygen -o etcd.key
+    every: 4h
+    keep: 126 # three weeks
+    recipient: YOUR-PUBLIC-KEY # age-keygen -o backup.key
     s3:
       url: https://s3.example.com/shop-etcd
       accessKey: {env: ETCD_S3_KEY}
       secretKey: {env: ETCD_S3_SECRET}
 volumes:
   backup:
-    every: 1h
+    every: 10m # a disaster loses at most 15 minutes of orders
+    keep: 144 # one day
+    keepDaily: 14
+    keepWeekly: 8
     password: {env: VOLUMES_PASSWORD}
     s3:
       url: https://s3.example.com/shop-volumes
@@ -36,6 +41,7 @@ addons:
     https:
       email: NAME@YOUR-DOMAIN
       domains: [{name: shop.example.com, namespaces: [shop]}]
+  operator-on-masters: {manifests: operator-on-masters.yaml}
   cnpg:
     namespace: cnpg-system
     manifests: {url: "https://raw.githubusercontent.com/cloudnative-pg/cloudnative-pg/v1.31.0/releases/cnpg-1.31.0.yaml", sha256: 8c21ba315125dc9b32f7c7e91dd25afd417b13865d5d4b1fd924b3387a404520}

@@ -10,13 +10,16 @@ spec:
   # An order is acknowledged only after a second instance has it.
   postgresql:
     synchronous: {method: any, number: 1}
+    # After a failover, commits wait until a standby has connected to the new primary.
+    parameters: {wal_retrieve_retry_interval: 1s}
+  # A standby is promoted after this lease has expired. A primary that cannot renew it for 5 s stops.
+  primaryLease: {leaseDurationSeconds: 8, renewDeadlineSeconds: 5, retryPeriodSeconds: 1}
   # By default, a shutdown waits three minutes for the shop to disconnect.
   smartShutdownTimeout: 1
   # The operator copies these annotations to the claims.
   inheritedMetadata:
     annotations:
       mainstay.dev/on-node-loss: discard
-      mainstay.dev/backup-command: pg_dump --data-only --inserts --on-conflict-do-nothing app
   bootstrap:
     initdb:
       postInitApplicationSQL:

@@ -52,13 +52,12 @@ curl -fs --noproxy '*' --retry 10 --retry-connrefused --cacert pebble.pem "https
 echo "nameserver $services" > resolv.conf
 
 bash "$example/app/image.sh" shop.tar "$(go env GOARCH)"
-age-keygen -o etcd.key 2> /dev/null
-for file in database.yaml shop.yaml import.yaml; do
+age-keygen -o backup.key 2> /dev/null
+for file in database.yaml shop.yaml operator-on-masters.yaml; do
   sed 's|ghcr.io/cloudnative-pg/postgresql:17-standard-trixie|example.test/postgresql:15|; s|shop.example.com|shop.example.test|' "$example/$file" > $file
 done
-# With a tenth of a shared core, the operator is slow to start and to react.
-sed 's|ghcr.io/cloudnative-pg/cloudnative-pg:|example.test/cloudnative-pg:|; s|imagePullPolicy: Always|imagePullPolicy: IfNotPresent|
-  /^          limits:$/{n;/cpu: 100m/d}' "$operator.yaml" > cnpg.yaml
+sed 's|ghcr.io/cloudnative-pg/cloudnative-pg:|example.test/cloudnative-pg:|; s|imagePullPolicy: Always|imagePullPolicy: IfNotPresent|' \
+  "$operator.yaml" > cnpg.yaml
 
 # The playground's own file has the settings for its hosts, and its provider.
 own=$(sed '/^provider:/,$d; /^#/d; /^name:/d; /^kubernetes:/d' cluster.yaml)
@@ -66,7 +65,7 @@ id=$(grep '^  id:' cluster.yaml)
 sed "s|^  hetzner: .*|  command: provider\n$id|
   s|^  machine: .*|  machine: {type: small, locations: [a, b, c], image: debian-12}|
   s|after: 5m|after: 30s|
-  s|recipient: .*|recipient: $(age-keygen -y etcd.key)|
+  s|recipient: .*|recipient: $(age-keygen -y backup.key)|
   s|https://s3.example.com/shop-etcd|http://$services:9001/shop-etcd|
   s|https://s3.example.com|http://$services:9000|
   s|{env: ETCD_S3_KEY}|etcd|; s|{env: VOLUMES_S3_KEY}|volumes|; s|{env: [A-Z3_]*}|playground|

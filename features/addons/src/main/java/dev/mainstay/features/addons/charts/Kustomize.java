@@ -1,8 +1,8 @@
 package dev.mainstay.features.addons.charts;
 
+import dev.mainstay.bundle.Artifact;
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.model.AddonSpec;
-import dev.mainstay.model.Architecture;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.model.storage.YamlText;
 import java.io.IOException;
@@ -30,16 +30,12 @@ record Kustomize(String kubectl, boolean isAllowed) {
   /** Prefers the bundle's kubectl, if it runs on this machine. */
   static Kustomize of(Bundle bundle, boolean isAllowed) {
     return new Kustomize(
-        bundle.artifacts().stream()
-            .filter(artifact ->
-                artifact.name().equals("kubectl")
-                    && artifact.hasOwnFile()
-                    && System.getProperty("os.name", "").equals("Linux")
-                    && artifact.arch().equals(Architecture.here().word()))
+        bundle
+            .localProgram("kubectl")
+            .filter(Artifact::hasOwnFile)
             .map(bundle::path)
             .filter(Files::isExecutable)
             .map(Path::toString)
-            .findFirst()
             .orElse("kubectl"),
         isAllowed);
   }

@@ -19,7 +19,9 @@ import tools.jackson.databind.JsonNode;
 
 /** The kinds that a cluster serves. */
 public final class ApiKinds {
-  /** The stable kinds that every supported Kubernetes version serves. */
+  /**
+   * The stable kinds of the default Kubernetes version, which stand in for a cluster that is new.
+   */
   public static final ApiKinds STANDARD =
       new ApiKinds(
           Scripts.resource("addons/objects/standard-kinds.txt")
