@@ -35,6 +35,10 @@ import tools.jackson.databind.JsonNode;
 final class Cluster {
   final Playground playground;
   final Program program;
+
+  /** The master on which {@link #kubectl} runs. */
+  String master = "m1";
+
   private final String name;
 
   Cluster(String name) {
@@ -176,7 +180,7 @@ final class Cluster {
 
   /** What kubectl prints on a master, with the administrator's kubeconfig. */
   String kubectl(String arguments) {
-    return kubectlOn("m1", arguments);
+    return kubectlOn(master, arguments);
   }
 
   /**

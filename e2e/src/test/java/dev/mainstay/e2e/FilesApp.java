@@ -91,7 +91,7 @@ record FilesApp(Cluster cluster, String name) {
         .until(() ->
             cluster
                     .tryOn(
-                        "m1",
+                        cluster.master,
                         "kubectl --kubeconfig /etc/kubernetes/admin.conf exec "
                             + name
                             + "-0 -- test -e /data/log")

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -20,6 +21,8 @@ import java.util.stream.Stream;
 
 /** The example {@code examples/shop} on its playground, with a stand-in for Hetzner. */
 final class Shop implements AutoCloseable {
+  static final String BALANCER = "load-balancer";
+
   final Cluster cluster = new Cluster("shop", Program.here());
   final PlaygroundMachines machines =
       new PlaygroundMachines(
@@ -83,6 +86,34 @@ final class Shop implements AutoCloseable {
   String database(String field) {
     return kubectl(
         "-n shop get clusters.postgresql.cnpg.io db -o jsonpath='{.status." + field + "}'");
+  }
+
+  String primaryNode() {
+    return nodeOf("-n shop get pod " + database("currentPrimary"));
+  }
+
+  String operatorNode() {
+    return nodeOf(
+        "-n cnpg-system get pods --field-selector status.phase=Running --sort-by"
+            + " .metadata.creationTimestamp");
+  }
+
+  /** The node of the last pod that {@code query} lists. */
+  private String nodeOf(String query) {
+    return kubectl(query + " -o custom-columns=:.spec.nodeName")
+        .lines()
+        .toList()
+        .getLast()
+        .replaceFirst("[.].*", "");
+  }
+
+  /** Returns when it was lost. */
+  Instant powerOff(String node) {
+    // The host is gone for the others before its processes have ended.
+    cluster.playground.cut(new NodeName(node));
+    Instant lost = Instant.now();
+    cluster.playground.stop(new NodeName(node));
+    return lost;
   }
 
   List<String> storedOrders() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.e2e.providers.StandIn;
-import dev.mainstay.model.NodeName;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -36,7 +35,7 @@ final class ShopE2E {
   private static final String OLD_PATCH = "1.36.3";
   private static final String CLASSIC = "classic.example.test";
   private static final String WRONG = "wrong.example.test";
-  private static final String BALANCER = "load-balancer";
+  private static final String BALANCER = Shop.BALANCER;
   private static final String SECRET = "tls-" + Customer.DOMAIN;
 
   private Shop shop;
@@ -63,7 +62,7 @@ final class ShopE2E {
   void anEmptyAccountGetsASiteWithACertificateDespiteAWrongDomain() throws Exception {
     shop.edit("kubernetes: " + DefaultBundle.VERSION, "kubernetes: " + OLD_PATCH);
     shop.edit("domains: [", "domains: [" + WRONG + ", " + CLASSIC + ", ");
-    shop.edit("every: 1h\n    recipient", "every: 5m\n    recipient");
+    shop.edit("every: 4h", "every: 5m");
     Program.Result created = cluster.succeeds("apply", "--yes");
     String address = shop.address(BALANCER);
     assertThat(created.toString())
@@ -263,13 +262,8 @@ final class ShopE2E {
   void theWorkerOfThePrimaryAndThenAMasterLosePowerWithNobodyPresent() throws IOException {
     Program.Running autopilot = cluster.program.start(cluster.with("autopilot", "-v"));
     try {
-      String worker =
-          shop.kubectl(
-                  "-n shop get pod "
-                      + shop.database("currentPrimary")
-                      + " -o jsonpath={.spec.nodeName}")
-              .replaceFirst("[.].*", "");
-      Instant lost = powerOff(worker);
+      String worker = shop.primaryNode();
+      Instant lost = shop.powerOff(worker);
       await()
           .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(300))
@@ -279,19 +273,11 @@ final class ShopE2E {
       recovers(autopilot, worker, lost, detection);
 
       String master = cluster.status().at("/etcd/leader").asString();
-      recovers(autopilot, master, powerOff(master), detection);
+      recovers(autopilot, master, shop.powerOff(master), detection);
     } finally {
       System.out.println(log(autopilot));
       autopilot.kill();
     }
-  }
-
-  private Instant powerOff(String node) {
-    // The host is gone for the others before its processes have ended.
-    cluster.playground.cut(new NodeName(node));
-    Instant lost = Instant.now();
-    cluster.playground.stop(new NodeName(node));
-    return lost;
   }
 
   private void recovers(Program.Running autopilot, String node, Instant lost, Duration detection) {
@@ -321,29 +307,16 @@ final class ShopE2E {
     X509Certificate certificate = served();
     String readAccount = "-n traefik get secret acme-account -o jsonpath={.data.key}";
     String account = shop.kubectl(readAccount);
-    String claim = "shop/" + shop.database("currentPrimary");
+
     Set<String> beforeBackup = customer.acknowledgedOrders();
-    cluster.succeeds("volumes", "backup", claim);
-    cluster.on(shop.nodes("m").getFirst(), "/etc/mainstay/etcd-backup.sh");
-    cluster.succeeds("destroy", "--yes", "--no-backup", "--abandon-volumes");
-    Instant destroyed = Instant.now();
+    cluster.succeeds("destroy", "--yes");
     customer.close();
     assertThat(shop.account.contents()).isEmpty();
 
-    cluster.succeeds("apply", "--yes", "--only", "servers/create");
-    cluster.succeeds(
-        "etcd", "restore", "latest", "--identity", shop.file("etcd.key").toString(), "--yes");
-    cluster.succeeds("volumes", "restore", claim, "--as", "shop/dump", "--yes");
-    shop.kubectl("-n shop delete cluster/db deployment/shop");
-    cluster.succeeds("apply", "--yes");
-    shop.apply(Files.readString(shop.file("import.yaml")));
-    shop.kubectl("-n shop wait job/import --for condition=Complete --timeout 5m");
+    cluster.succeeds("rebuild", "--identity", shop.file("backup.key").toString(), "--yes");
     shop.setRecord(Customer.DOMAIN, shop.address(BALANCER));
     customer = new Customer(shop.address(BALANCER), shop.file("pebble-root.pem"));
     awaitPage(customer, Customer.DOMAIN);
-    System.out.println(
-        "e2e: rebuilt with %d orders in %s"
-            .formatted(beforeBackup.size(), Duration.between(destroyed, Instant.now())));
 
     assertThat(new HashSet<>(shop.storedOrders()).containsAll(beforeBackup))
         .as("all orders of the backup")

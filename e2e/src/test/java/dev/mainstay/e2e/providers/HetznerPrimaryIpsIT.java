@@ -120,10 +120,11 @@ final class HetznerPrimaryIpsIT {
   }
 
   @Test
-  void refusesAPrimaryIpThatTheExistingLoadBalancerDoesNotHave() throws Exception {
+  void warnsOfAPrimaryIpThatTheExistingLoadBalancerDoesNotHave() throws Exception {
     assertThat(user("").create()).isEmpty();
     ControlMachine user = user(IPV4);
-    assertThat(user.create()).contains("mainstay-demo does not have the Primary IP site", CODE);
+    assertThat(user.creation().plan().warnings().toString())
+        .contains("mainstay-demo does not have the Primary IP site");
 
     account.resources.values().removeIf(resource -> resource.has("services"));
     assertThat(user.create()).isEmpty();

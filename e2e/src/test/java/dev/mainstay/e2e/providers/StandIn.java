@@ -197,6 +197,12 @@ public abstract class StandIn implements AutoCloseable {
     vms.remove(vm.id);
   }
 
+  /** Deletes the load balancer, the network and the firewall without Mainstay. */
+  public void loseResources() {
+    machines.deleteBalancer();
+    resources.clear();
+  }
+
   /** Deleting a playground host takes seconds, so other requests are answered meanwhile. */
   void delete(Vm vm) {
     if (!failsTasks) {
