@@ -75,6 +75,7 @@ nav:
       - Prepare for failures:
           - docs/tasks/back-up-and-restore.md
           - docs/tasks/upload-backups.md
+          - docs/tasks/rebuild.md
           - docs/tasks/recover-etcd.md
           - docs/tasks/back-up-volumes.md
           - docs/tasks/restore-volumes.md
@@ -206,3 +207,4 @@ nav:
           - docs/decisions/0038-public-ingress.md
           - docs/decisions/0039-disks-are-the-evidence.md
           - docs/decisions/0040-wireguard.md
+          - docs/decisions/0041-rebuild.md
