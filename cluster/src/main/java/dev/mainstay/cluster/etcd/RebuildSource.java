@@ -95,16 +95,17 @@ public final class RebuildSource implements AutoCloseable {
                     && at.filter(one.record().at()::isAfter).isEmpty())
             .sorted(Comparator.comparing(one -> one.record().at()))
             .toList();
+    Optional<Backup> latest;
     try {
-      return ChooseBackup.latest(
+      latest =
+          ChooseBackup.latest(
               usable.stream()
                   .filter(one ->
                       at.isEmpty()
                           || one.record().clusterId().equals(usable.getLast().record().clusterId()))
                   .toList(),
               Set.of(),
-              now)
-          .orElseThrow(() -> notFound(spec, at));
+              now);
     } catch (Failure.Refused ambiguous) {
       throw new Failure.Refused(
           ambiguous.code(),
@@ -112,6 +113,7 @@ public final class RebuildSource implements AutoCloseable {
           "Nothing was changed. Pass `--at TIME`. It selects the cluster that has the last backup"
               + " until that time.");
     }
+    return latest.orElseThrow(() -> notFound(spec, at));
   }
 
   private static Failure notFound(ClusterSpec spec, Optional<Instant> at) {

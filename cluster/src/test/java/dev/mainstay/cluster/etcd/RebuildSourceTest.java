@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.cluster.etcd.ListBackups.Backup;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,13 @@ final class RebuildSourceTest {
     assertThat(chosen(all, Optional.of(19))).isEqualTo("a10");
     assertThatThrownBy(() -> chosen(all, Optional.of(9)))
         .hasMessageContaining("no encrypted etcd backup");
+  }
+
+  @Test
+  void namesTheMissingBucket() {
+    assertThatThrownBy(() -> chosen(List.of(), Optional.empty()))
+        .isInstanceOfSatisfying(
+            Failure.class, failure -> assertThat(failure.advice()).contains("`etcd.backup.s3`"));
   }
 
   @Test
