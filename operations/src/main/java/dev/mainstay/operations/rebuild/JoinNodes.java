@@ -37,7 +37,7 @@ final class JoinNodes implements Round {
   public LockedPlan open(Hosts hosts, Consent.Level level) throws InterruptedException {
     try {
       return round.open(hosts, level);
-    } catch (Failure.Failed | Failure.Refused | Failure.InvalidFile | BundleException _) {
+    } catch (Failure.Failed | Failure.Refused | Failure.InvalidFile | BundleException unavailable) {
       round = NodeRound.of(cluster, RestoreOperation.REJOIN);
       return round.open(hosts, level);
     }
