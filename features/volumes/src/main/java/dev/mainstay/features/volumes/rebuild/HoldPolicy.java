@@ -31,21 +31,6 @@ record HoldPolicy(VolumeContext context) {
   /** A claim that the policy always rejects, which shows that the policy is in effect. */
   private static final ClaimName PROBE = new ClaimName("kube-system", NAME);
 
-  private static final String POLICY_JSON =
-      """
-      {"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicy", "metadata": {"name": "%s"},
-       "spec": {"matchConstraints": {"resourceRules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE", "UPDATE"],
-         "resources": ["persistentvolumeclaims", "persistentvolumeclaims/status"]}]},
-        "matchConditions": [{"name": "waits", "expression": "object.metadata.namespace + '/' + object.metadata.name in [%s]"}],
-        "validations": [{"expression": "oldObject != null && (object.status.?phase.orValue('') != 'Lost' || oldObject.status.?phase.orValue('') == 'Lost')",
-         "message": "This claim waits for its data from a backup. Run mainstay rebuild to finish that."}]}}
-      """;
-  private static final String BINDING_JSON =
-      """
-      {"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicyBinding", "metadata": {"name": "%1$s"},
-       "spec": {"policyName": "%1$s", "validationActions": ["Deny"]}}
-      """;
-
   /** Covers the claims of {@code rebuild} that wait, and is deleted if there are none. */
   void update(RebuildRecord rebuild) throws InterruptedException {
     List<ClaimName> claims =
@@ -59,10 +44,23 @@ record HoldPolicy(VolumeContext context) {
         Stream.concat(Stream.of(PROBE), claims.stream())
             .map(claim -> "'" + claim + "'")
             .collect(Collectors.joining(", "));
-    context.change(
-        List.of(
-            apply(POLICY, POLICY_JSON.formatted(NAME, names)),
-            apply(BINDING, BINDING_JSON.formatted(NAME))));
+    String policy =
+        """
+        {"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicy", "metadata": {"name": "%s"},
+         "spec": {"matchConstraints": {"resourceRules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE", "UPDATE"],
+           "resources": ["persistentvolumeclaims", "persistentvolumeclaims/status"]}]},
+          "matchConditions": [{"name": "waits", "expression": "object.metadata.namespace + '/' + object.metadata.name in [%s]"}],
+          "validations": [{"expression": "oldObject != null && (object.status.?phase.orValue('') != 'Lost' || oldObject.status.?phase.orValue('') == 'Lost')",
+           "message": "This claim waits for its data from a backup. Run mainstay rebuild to finish that."}]}}
+        """
+            .formatted(NAME, names);
+    String binding =
+        """
+        {"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicyBinding", "metadata": {"name": "%1$s"},
+         "spec": {"policyName": "%1$s", "validationActions": ["Deny"]}}
+        """
+            .formatted(NAME);
+    context.change(List.of(apply(POLICY, policy), apply(BINDING, binding)));
   }
 
   void delete() throws InterruptedException {
