@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 
 /**
@@ -130,6 +131,9 @@ public final class Outline {
 
   /** Reports the steps of a round as the progress of the current step. */
   private final class Forwarder implements RunObserver, RunListener<Action> {
+    /** The progress of each running step. The one that has reported last is shown. */
+    private final SequencedMap<String, String> running = new LinkedHashMap<>();
+
     /** A plan leaves out an unreachable host, so it would not do what was approved. */
     @Override
     public void planned(Proposal proposal) {
@@ -145,16 +149,30 @@ public final class Outline {
 
     @Override
     public void started(Step<Action> inner) {
-      tell(listener -> listener.progressed(step(), inner.id()));
+      show(inner.id(), inner.id());
     }
 
     @Override
     public void progressed(Step<Action> inner, String text) {
-      String shown = text.startsWith(Apply.Progress.WARNING) ? text : inner.id() + ": " + text;
-      tell(listener -> listener.progressed(step(), shown));
+      if (text.startsWith(Apply.Progress.WARNING)) {
+        tell(listener -> listener.progressed(step(), text));
+      } else {
+        show(inner.id(), inner.id() + ": " + text);
+      }
     }
 
     @Override
-    public void ended(Step<Action> inner, StepResult result) {}
+    public synchronized void ended(Step<Action> inner, StepResult result) {
+      boolean wasShown = !running.isEmpty() && running.lastEntry().getKey().equals(inner.id());
+      running.remove(inner.id());
+      if (wasShown && !running.isEmpty()) {
+        show(running.lastEntry().getKey(), running.lastEntry().getValue());
+      }
+    }
+
+    private synchronized void show(String id, String text) {
+      running.putLast(id, text);
+      tell(listener -> listener.progressed(step(), text));
+    }
   }
 }
