@@ -33,6 +33,7 @@ final class RebuildE2E {
   private String fingerprint;
   private Set<String> orders = Set.of();
   private List<String> lines = List.of();
+  private long memoryOfRebuild;
 
   @BeforeAll
   void prepare(@TempDir Path scratch) throws IOException {
@@ -57,6 +58,7 @@ final class RebuildE2E {
   void aRunningClusterIsNotRebuiltButPassesTheCheck() throws Exception {
     Program.Result created = cluster.program.start(cluster.with("apply", "--yes")).await();
     assertThat(created.exit()).as(created.toString()).isZero();
+    System.out.println(created);
     System.out.println("e2e: the first apply took " + created.elapsed());
     shop.setRecord(Customer.DOMAIN, shop.address(Shop.BALANCER));
     files = new FilesApp(cluster, "notes").create();
@@ -173,13 +175,23 @@ final class RebuildE2E {
   @Test
   @Order(3)
   void oneCommandBringsEverythingBack() throws Exception {
+    memoryOfRebuild = loseAndRebuild();
+  }
+
+  /** Returns the peak memory of the command, in MB. */
+  private long loseAndRebuild() throws Exception {
     loseEverything();
     Program.Running running = cluster.program.start(cluster.with(rebuild("--yes")));
-    Set<String> responses = watchOrders(running);
+    Set<String> responses;
+    long megabytes;
+    try (PeakMemory memory = new PeakMemory(running.process())) {
+      responses = watchOrders(running);
+      megabytes = memory.megabytes();
+    }
     Program.Result rebuilt = running.await();
     System.out.println(rebuilt);
     assertThat(rebuilt.exit()).as(rebuilt.toString()).isZero();
-    System.out.println("e2e: the rebuild took " + rebuilt.elapsed());
+    System.out.println("e2e: the rebuild took " + rebuilt.elapsed() + " and " + megabytes + " MB");
     assertThat(rebuilt.err())
         .contains(
             "0.00 EUR before, 39.00 EUR after",
@@ -188,6 +200,7 @@ final class RebuildE2E {
         .doesNotContain("outdated");
     assertThat(responses).containsExactly(orders.size() + " orders");
     hasEverything();
+    return megabytes;
   }
 
   /** The successful responses, until the run has ended and the shop has responded. */
@@ -264,6 +277,32 @@ final class RebuildE2E {
     assertThat(running.process().isAlive()).as(() -> text + ": " + running.await()).isTrue();
     running.kill();
     System.out.println("e2e: killed the rebuild at " + text);
+  }
+
+  /** bench/shop has the figures that this prints. */
+  @Test
+  @Order(6)
+  @Tag("long")
+  void theMemoryOfTheControlMachineDoesNotGrowWithTheData() throws Exception {
+    long memoryOfCheck = memoryOfCheck();
+    String digest = files.run("head -c 2G /dev/urandom | tee large | md5sum");
+    cluster.on(cluster.master, "/etc/mainstay/etcd-backup.sh");
+    orderAndBackUp();
+    // restic has a cache of 64 MB and buffers for its downloads, which small backups do not fill.
+    assertThat(memoryOfCheck()).isLessThan(memoryOfCheck + 500);
+    assertThat(loseAndRebuild()).isLessThan(memoryOfRebuild + 500);
+    assertThat(files.run("md5sum < large")).isEqualTo(digest);
+  }
+
+  private long memoryOfCheck() {
+    Program.Running running = cluster.program.start(cluster.with(rebuild("--check")));
+    try (PeakMemory memory = new PeakMemory(running.process())) {
+      Program.Result check = running.await();
+      assertThat(check.exit()).as(check.toString()).isZero();
+      System.out.println(
+          "e2e: the check took " + check.elapsed() + " and " + memory.megabytes() + " MB");
+      return memory.megabytes();
+    }
   }
 
   /** bench/shop has the gaps that this prints. */
