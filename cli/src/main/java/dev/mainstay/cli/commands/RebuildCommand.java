@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -57,7 +56,12 @@ public final class RebuildCommand extends ClusterCommand {
               + " server NAME that exists but does not respond. Can be repeated.")
   List<String> replace = List.of();
 
-  @Mixin LossOptions losses = new LossOptions();
+  @Option(
+      names = "--accept-loss",
+      paramLabel = "NAMESPACE/CLAIM",
+      description =
+          "Start this claim with an empty volume if it has no usable backup. Can be repeated.")
+  List<String> acceptLoss = List.of();
 
   @Override
   public Integer call() throws InterruptedException {
@@ -69,7 +73,7 @@ public final class RebuildCommand extends ClusterCommand {
             identity,
             Optional.ofNullable(at).map(RebuildRequest::time),
             NodeOptions.parse("--replace", replace),
-            losses.accepted());
+            LossOptions.parse(acceptLoss));
     ManagedCluster cluster = options.withoutServers(options.spec());
     if (!check) {
       return options.runDestructive(

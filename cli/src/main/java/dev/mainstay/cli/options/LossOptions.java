@@ -15,8 +15,12 @@ public final class LossOptions {
               + " data or a protection, use the name that the plan shows. Can be repeated.")
   List<String> names = List.of();
 
-  /** Throws {@link Failure.Usage} if a value is not such a name. */
   public Set<String> accepted() {
+    return parse(names);
+  }
+
+  /** Throws {@link Failure.Usage} if a value is not such a name. */
+  public static Set<String> parse(List<String> names) {
     for (String name : names) {
       if (!Loss.isName(name)) {
         throw Usage.error(

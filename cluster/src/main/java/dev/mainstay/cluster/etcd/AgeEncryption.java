@@ -123,7 +123,7 @@ public final class AgeEncryption {
         throw new Failure.Usage(
             EtcdError.AGE_IDENTITY_INVALID,
             file + " contains no age identity",
-            "Pass the private key file that `age-keygen` wrote. It has a line that starts with %s."
+            "Pass the private key file, such as backup.key. It has a line that starts with %s."
                 .formatted(IDENTITY));
       }
       return identities;

@@ -101,8 +101,8 @@ public record BackupFile(
     return new Failure.Usage(
         EtcdError.BACKUP_IDENTITY_REQUIRED,
         backup + " is encrypted",
-        "Pass `--identity FILE`, where FILE is the private key file from `age-keygen` that"
-            + " matches the backup's recipient.");
+        "Pass `--identity FILE`, where FILE is the private key file that matches the backup's"
+            + " recipient, such as backup.key.");
   }
 
   /** The snapshot itself. */
