@@ -247,10 +247,10 @@ public final class CachedAddons implements AddonSupply {
 
   /** Only Linux can run the restic of the hosts. Other systems need their own on the PATH. */
   @Override
-  public synchronized List<String> restic(Path directory) throws IOException {
+  public synchronized List<String> restic(Path directory) throws IOException, InterruptedException {
     Optional<Architecture> architecture = Packs.likeHosts(platform());
     if (architecture.isEmpty()) {
-      return List.of("restic");
+      return AddonSupply.super.restic(directory);
     }
     AddonFiles files = packs.get(Pack.RESTIC, architecture.get());
     Optional<Problem> damage = files.verify().stream().findFirst();

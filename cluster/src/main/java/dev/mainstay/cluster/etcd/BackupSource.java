@@ -139,7 +139,7 @@ public final class BackupSource implements AutoCloseable {
   private Backup latest(Hosts hosts, boolean needsCaKeys) throws InterruptedException {
     ListBackups lists = new ListBackups(hosts, clock);
     List<Backup> others = new ArrayList<>(ListBackups.here(home.etcdBackups()));
-    others.addAll(ListBackups.inBucket(spec, clock));
+    others.addAll(ListBackups.inBucket(spec, clock).complete());
     ListBackups.Listed listed = lists.list(spec, others);
     EtcdView view = new ObserveEtcd(hosts).all(spec);
     if (listed.unreachable().size() > view.unreachable().size()) {

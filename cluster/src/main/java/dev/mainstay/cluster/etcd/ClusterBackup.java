@@ -2,6 +2,7 @@ package dev.mainstay.cluster.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.mainstay.bundle.download.TrustedCas;
 import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.cluster.remote.HostFile;
 import dev.mainstay.cluster.remote.RemoteScripts;
@@ -11,18 +12,15 @@ import dev.mainstay.model.KubernetesName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.ssh.Secret;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * An etcd backup together with the cluster's CA keys ({@code FILE.pki}). This is enough to rebuild
@@ -115,20 +113,11 @@ public final class ClusterBackup {
   /** Trusts only the CA of its cluster. */
   SSLContext trust() {
     try {
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
       byte[] pem = files.caCertificate().orElse("").getBytes(UTF_8);
-      for (var ca :
+      return TrustedCas.only(
           CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(pem))) {
-        store.setCertificateEntry("ca-" + store.size(), ca);
-      }
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
-    } catch (GeneralSecurityException | IOException invalid) {
+              .generateCertificates(new ByteArrayInputStream(pem)));
+    } catch (CertificateException invalid) {
       throw keysMissing("its CA certificate is invalid: " + invalid.getMessage());
     }
   }

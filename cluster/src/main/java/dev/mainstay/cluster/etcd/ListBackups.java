@@ -89,7 +89,8 @@ public record ListBackups(Hosts hosts, Clock clock) {
   public Listed list(ClusterSpec spec, Path folder) throws InterruptedException {
     List<Backup> local = here(folder);
     try {
-      return list(spec, Stream.concat(local.stream(), inBucket(spec, clock).stream()).toList());
+      return list(
+          spec, Stream.concat(local.stream(), inBucket(spec, clock).complete().stream()).toList());
     } catch (Failure unreadable) {
       Listed rest = list(spec, local);
       return new Listed(
@@ -123,13 +124,21 @@ public record ListBackups(Hosts hosts, Clock clock) {
   }
 
   /**
-   * The complete backups in the bucket of all clusters with this name; empty without a bucket.
+   * The content of the bucket.
+   *
+   * @param damaged the names of backups that have lost a file or a readable record. They were once
+   *     complete, because the record is written last and deleted first.
+   */
+  record InBucket(List<Backup> complete, List<String> damaged) {}
+
+  /**
+   * The backups in the bucket of all clusters with this name; empty without a bucket.
    *
    * @throws Failure if the bucket or its credentials cannot be read
    */
-  static List<Backup> inBucket(ClusterSpec spec, Clock clock) throws InterruptedException {
+  static InBucket inBucket(ClusterSpec spec, Clock clock) throws InterruptedException {
     if (spec.etcdBackup().bucket().isEmpty()) {
-      return List.of();
+      return new InBucket(List.of(), List.of());
     }
     try (Bucket bucket = new Bucket(spec.etcdBackup().bucket().get(), clock)) {
       Set<String> names = new HashSet<>(bucket.list(spec.name() + "-"));
@@ -138,25 +147,19 @@ public record ListBackups(Hosts hosts, Clock clock) {
               .filter(name -> name.matches("[\\w.-]+\\.db\\.age"))
               .filter(name -> names.containsAll(List.of(name + ".json", name + ".pki")))
               .toList();
-      return FanOut.map(complete, BUCKET_WINDOW, name -> described(bucket, name)).stream()
-          .flatMap(Optional::stream)
-          .toList();
-    }
-  }
-
-  /**
-   * The backups in the bucket that were once complete, and have lost a file or a readable record.
-   * The record is written last and deleted first.
-   */
-  public static List<String> damagedInBucket(ClusterSpec spec, Clock clock)
-      throws InterruptedException {
-    List<String> intact = inBucket(spec, clock).stream().map(Backup::name).toList();
-    try (Bucket bucket = new Bucket(spec.etcdBackup().bucket().orElseThrow(), clock)) {
-      return bucket.list(spec.name() + "-").stream()
-          .filter(name -> name.matches("[\\w.-]+\\.db\\.age\\.json"))
-          .map(name -> name.replaceFirst("\\.json$", ""))
-          .filter(name -> !intact.contains(name))
-          .toList();
+      List<Backup> backups =
+          FanOut.map(complete, BUCKET_WINDOW, name -> described(bucket, name)).stream()
+              .flatMap(Optional::stream)
+              .toList();
+      List<String> intact = backups.stream().map(Backup::name).toList();
+      return new InBucket(
+          backups,
+          names.stream()
+              .filter(name -> name.matches("[\\w.-]+\\.db\\.age\\.json"))
+              .map(name -> name.replaceFirst("\\.json$", ""))
+              .filter(name -> !intact.contains(name))
+              .sorted()
+              .toList());
     }
   }
 

@@ -38,9 +38,12 @@ public final class RebuildSource implements AutoCloseable {
   private final ClusterBackup backup;
   private final BackupFile file;
   private final SnapshotContents contents;
+  private final List<String> damaged;
 
-  private RebuildSource(BackupDownload download, Path file, Path identity) throws IOException {
+  private RebuildSource(BackupDownload download, Path file, Path identity, List<String> damaged)
+      throws IOException {
     this.download = download;
+    this.damaged = damaged;
     this.backup = ClusterBackup.open(file, Optional.of(identity));
     this.file = BackupFile.open(file, Optional.of(identity));
     // A run that is killed later must not leave the cluster's Secrets behind.
@@ -65,14 +68,16 @@ public final class RebuildSource implements AutoCloseable {
       Optional<Path> local)
       throws InterruptedException {
     var _ = AgeEncryption.identities(identity);
-    List<Backup> all = new ArrayList<>(ListBackups.inBucket(spec, clock));
+    ListBackups.InBucket bucket = ListBackups.inBucket(spec, clock);
+    List<Backup> all = new ArrayList<>(bucket.complete());
     local.map(ListBackups::here).ifPresent(all::addAll);
     Backup chosen = choose(spec, all, at, clock.instant());
     home.keepOutOfGit();
     try {
       BackupDownload download = new BackupDownload(home.directory().resolve("downloads"));
       try {
-        return new RebuildSource(download, fetch(spec, clock, chosen, download), identity);
+        return new RebuildSource(
+            download, fetch(spec, clock, chosen, download), identity, bucket.damaged());
       } catch (IOException | RuntimeException | InterruptedException failed) {
         download.delete();
         throw failed;
@@ -149,6 +154,11 @@ public final class RebuildSource implements AutoCloseable {
     return String.valueOf(file.path().getFileName());
   }
 
+  /** The names of the other backups in the bucket that have lost a file. */
+  public List<String> damagedBackups() {
+    return damaged;
+  }
+
   public SnapshotContents contents() {
     return contents;
   }
@@ -169,7 +179,7 @@ public final class RebuildSource implements AutoCloseable {
 
   /**
    * The masters in the backup at whose addresses an API server of this cluster responds. This needs
-   * no login, so it also finds a cluster that the cluster file no longer leads to.
+   * no login, so it also finds masters whose addresses are no longer in the cluster file.
    */
   public List<NodeSpec> respondingMasters() throws InterruptedException {
     List<NodeSpec> masters = contents.configuration().map(ClusterSpec::masters).orElse(List.of());

@@ -5,7 +5,6 @@ import dev.mainstay.bundle.Bundle;
 import dev.mainstay.bundle.BundleException;
 import dev.mainstay.bundle.Command;
 import dev.mainstay.cluster.changes.PlanChanges;
-import dev.mainstay.cluster.etcd.ListBackups;
 import dev.mainstay.cluster.etcd.RebuildSource;
 import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.features.servers.ServerPlan;
@@ -66,8 +65,8 @@ public record CheckRebuild(ManagedCluster cluster, RebuildRequest request) {
           spec.name().value(), now, Optional.empty(), List.of(), Optional.empty(), problems);
     }
     try (RebuildSource source = opened.get()) {
-      attempt(problems, () -> ListBackups.damagedInBucket(spec, cluster.clock()))
-          .orElse(List.of())
+      source
+          .damagedBackups()
           .forEach(name ->
               problems.add(
                   Problem.error(
@@ -85,10 +84,7 @@ public record CheckRebuild(ManagedCluster cluster, RebuildRequest request) {
                       .choose(request.at(), now, Set.of(), request.accepted(), Long.MAX_VALUE));
       choice.ifPresent(found -> problems.addAll(found.problems()));
       List<ClaimData> claims = choice.map(FindBackups.Choice::claims).orElse(List.of());
-      claims.stream()
-          .filter(claim -> claim.fate() == ClaimData.Fate.WAIT)
-          .map(ClaimData::decision)
-          .forEach(problems::add);
+      choice.ifPresent(found -> found.waiting().forEach(claim -> problems.add(claim.decision())));
       Optional<ServerPlan.Summary> servers =
           spec.get(ProviderAccess.KEY).isEmpty()
               ? Optional.empty()

@@ -7,7 +7,6 @@ import dev.mainstay.cluster.gate.Consent;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.features.volumes.rebuild.ClaimData;
-import dev.mainstay.features.volumes.rebuild.ClaimData.Fate;
 import dev.mainstay.features.volumes.rebuild.FindBackups;
 import dev.mainstay.features.volumes.rebuild.RebuildRecord;
 import dev.mainstay.model.Failure;
@@ -188,8 +187,8 @@ public final class RebuildOperation implements Operation {
       // A claim that does not exist cannot wait, because its add-on would fail to create it.
       Failure.throwIfPresent(
           RebuildSteps.refusal(
-              choice.claims().stream()
-                  .filter(claim -> claim.fate() == Fate.WAIT && claim.uid().isEmpty())
+              choice.waiting().stream()
+                  .filter(claim -> claim.uid().isEmpty())
                   .map(ClaimData::decision)
                   .toList()));
       return choice;

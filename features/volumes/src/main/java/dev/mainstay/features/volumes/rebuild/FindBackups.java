@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -60,7 +61,12 @@ public final class FindBackups {
    *
    * @param problems an error for each repository that is damaged, and warnings
    */
-  public record Choice(List<ClaimData> claims, List<Problem> problems) {}
+  public record Choice(List<ClaimData> claims, List<Problem> problems) {
+    /** The claims that need a person's decision. */
+    public List<ClaimData> waiting() {
+      return claims.stream().filter(claim -> claim.fate() == Fate.WAIT).toList();
+    }
+  }
 
   /** Lists the backups. Throws a {@link Failure} if the bucket or the password does not work. */
   public FindBackups(ClusterSpec spec, RebuildSource source, AddonSupply tools)
@@ -93,15 +99,13 @@ public final class FindBackups {
   }
 
   private boolean list(ClaimName claim) {
-    RepositoryReader repository = bucket.orElseThrow().of(claim);
-    try {
-      snapshots.put(claim, Snapshot.parse(repository.snapshots()));
-      repository.check();
-    } catch (BucketFailure unavailable) {
-      throw Queries.failed("the backups of " + claim, String.valueOf(unavailable.getMessage()));
-    } catch (IllegalStateException damaged) {
-      damage.put(claim, String.valueOf(damaged.getMessage()));
-    }
+    findDamage(
+            claim,
+            repository -> {
+              snapshots.put(claim, Snapshot.parse(repository.snapshots()));
+              repository.check();
+            })
+        .ifPresent(error -> damage.put(claim, error));
     return true;
   }
 
@@ -131,6 +135,10 @@ public final class FindBackups {
         .forEach(claim ->
             problems.add(
                 damaged(claim, "its backups are damaged: " + damage.get(ClaimName.parse(claim)))));
+    Duration interval =
+        VolumeBackupKeys.of(spec)
+            .flatMap(VolumeBackupSpec::every)
+            .orElse(VolumeBackupSpec.DEFAULT_EVERY);
     for (ClaimData claim : claims) {
       choice
           .reported(claim.name())
@@ -145,10 +153,7 @@ public final class FindBackups {
                       claim.claim(),
                       "its backup %s from %s is missing in the bucket"
                           .formatted(last.shortId(), last.started()))));
-      Duration interval =
-          VolumeBackupKeys.of(spec)
-              .flatMap(VolumeBackupSpec::every)
-              .orElse(VolumeBackupSpec.DEFAULT_EVERY);
+
       claim
           .origin()
           .filter(
@@ -188,7 +193,9 @@ public final class FindBackups {
       return claim;
     }
     if (!readErrors.containsKey(origin.snapshot().id())) {
-      readErrors.put(origin.snapshot().id(), read(owner, origin.snapshot()));
+      readErrors.put(
+          origin.snapshot().id(),
+          findDamage(owner, repository -> repository.read(origin.snapshot().id())));
     }
     return readErrors
         .getOrDefault(origin.snapshot().id(), Optional.empty())
@@ -199,9 +206,10 @@ public final class FindBackups {
         .orElse(claim);
   }
 
-  private Optional<String> read(ClaimName claim, Snapshot snapshot) {
+  /** The error of {@code reading}. A bucket that is unavailable is no damage, and throws. */
+  private Optional<String> findDamage(ClaimName claim, Consumer<RepositoryReader> reading) {
     try {
-      bucket.orElseThrow().of(claim).read(snapshot.id());
+      reading.accept(bucket.orElseThrow().of(claim));
       return Optional.empty();
     } catch (BucketFailure unavailable) {
       throw Queries.failed("the backups of " + claim, String.valueOf(unavailable.getMessage()));
