@@ -252,23 +252,7 @@ public record RunRequest(
           "a backup is not reviewed, so it cannot trust new host keys",
           "Trust the keys in an apply.");
     }
-    return new RunRequest(
-        kind,
-        replace,
-        reboot,
-        lost,
-        all,
-        backup,
-        fault,
-        target,
-        duration,
-        keys,
-        claim,
-        newClaim,
-        volumes,
-        copy,
-        at,
-        acceptLoss);
+    return with(replace, reboot, keys, volumes);
   }
 
   /** This request with the field {@link #VOLUMES}, if {@code input} has it. */
@@ -279,23 +263,7 @@ public record RunRequest(
     Optional<VolumeHandling> handling =
         Optional.of(input.choice("volumes", VolumeHandling.class))
             .filter(choice -> choice != VolumeHandling.DEFAULT);
-    return new RunRequest(
-        kind,
-        replace,
-        reboot,
-        lost,
-        all,
-        backup,
-        fault,
-        target,
-        duration,
-        trust,
-        claim,
-        newClaim,
-        handling,
-        copy,
-        at,
-        acceptLoss);
+    return with(replace, reboot, trust, handling);
   }
 
   RunRequest replacing(String node) {
@@ -304,6 +272,14 @@ public record RunRequest(
   }
 
   RunRequest withNodes(List<String> replaced, List<String> rebooted) {
+    return with(replaced, rebooted, trust, volumes);
+  }
+
+  private RunRequest with(
+      List<String> replaced,
+      List<String> rebooted,
+      Map<String, String> keys,
+      Optional<VolumeHandling> handling) {
     return new RunRequest(
         kind,
         replaced,
@@ -314,10 +290,10 @@ public record RunRequest(
         fault,
         target,
         duration,
-        trust,
+        keys,
         claim,
         newClaim,
-        volumes,
+        handling,
         copy,
         at,
         acceptLoss);
