@@ -70,9 +70,12 @@ record Replicas(String workload, int desired, List<Pod> ready, boolean isSettled
         .toList();
   }
 
-  /** Whether its pods are interchangeable replicas. */
+  /**
+   * Whether its pods are replicas. The budget of a Cluster of CloudNativePG is not enough: after a
+   * switchover, it can still count the new primary as a standby.
+   */
   boolean isReplicated() {
-    return workload.matches(".*/(ReplicaSet|StatefulSet|ReplicationController)/.*");
+    return workload.matches(".*/(ReplicaSet|StatefulSet|ReplicationController|Cluster)/.*");
   }
 
   /** {@code earlier} has the number of ready pods by workload. Scaling down is no loss. */

@@ -140,6 +140,23 @@ final class DrainNodeTest {
   }
 
   @Test
+  void theNextNodeWaitsForAnInstanceOfCloudNativePg() {
+    hosts.answer(
+        "nodes/drain/replicas",
+        _ ->
+            new Output(
+                0,
+                """
+                %s a/Cluster/db w1.demo.internal a/db-1
+                ready a/Cluster/db w2.demo.internal a/db-2
+                """
+                    .formatted(calls().contains("drain") ? "changing" : "ready"),
+                ""));
+    assertThatThrownBy(() -> drains.whileDrained(W1, Duration.ZERO, reports::add, () -> {}))
+        .hasMessageContainingAll("fewer ready pods", "a/Cluster/db");
+  }
+
+  @Test
   void aDeletionAlsoWaitsForThePodOfAnOperatorAndSaysWhyItDoesNotStart() {
     hosts.answer(
         "nodes/drain/replicas",
