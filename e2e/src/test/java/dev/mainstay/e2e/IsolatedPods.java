@@ -38,6 +38,11 @@ final class IsolatedPods implements AutoCloseable {
       metadata: {name: server}
       spec: {selector: {app: server}, ipFamilyPolicy: PreferDualStack, ports: [{port: 8080}]}
       ---
+      apiVersion: v1
+      kind: Service
+      metadata: {name: empty}
+      spec: {selector: {app: none}, ipFamilyPolicy: PreferDualStack, ports: [{port: 8080}]}
+      ---
       apiVersion: networking.k8s.io/v1
       kind: NetworkPolicy
       metadata: {name: server}
@@ -100,6 +105,7 @@ final class IsolatedPods implements AutoCloseable {
           List<String> server = addresses("pod/server", ".status.podIPs[*].ip");
           List<String> neighbor = addresses("pod/neighbor", ".status.podIPs[*].ip");
           List<String> service = addresses("service/server", ".spec.clusterIPs[*]");
+          addresses("service/empty", ".spec.clusterIPs[*]").forEach(this::isRefused);
           connects("client", true, server, service);
           connects("neighbor", true, server, service);
           connects("stranger", true, neighbor, List.of());
@@ -107,6 +113,16 @@ final class IsolatedPods implements AutoCloseable {
           connects("stranger", !enforced, server, service);
           connects("client", !enforced, neighbor, List.of());
         });
+  }
+
+  /** A connection to a Service without endpoints must not hang. */
+  private void isRefused(String service) {
+    assertThat(
+            cluster.kubectl(
+                "exec stranger -- /bin/busybox sh -fc '/bin/busybox timeout 3 /bin/busybox wget -qO - http://%s/ 2>&1; true'"
+                    .formatted(new Address(service).withPort(8080))))
+        .as(service)
+        .contains("Connection refused");
   }
 
   private List<String> addresses(String object, String path) {
@@ -157,7 +173,7 @@ final class IsolatedPods implements AutoCloseable {
   @Override
   public void close() {
     cluster.kubectl(
-        "delete --wait=false networkpolicy/server networkpolicy/client service/server pod/server"
-            + " pod/neighbor pod/client pod/stranger");
+        "delete --wait=false networkpolicy/server networkpolicy/client service/server service/empty"
+            + " pod/server pod/neighbor pod/client pod/stranger");
   }
 }

@@ -29,6 +29,7 @@ public record PolicyManifest(String text, String digest) {
             .replace("@IPV4@", String.valueOf(pods.of(false).isPresent()))
             .replace("@IPV6@", String.valueOf(pods.of(true).isPresent()))
             .replace("@IPTABLES@", iptables(pods.first()))
+            .replace("@TABLES@", tables(spec))
             .replace("@PROXY_TABLES@", proxyTables(spec))
             .replace(
                 "@SERVICES@",
@@ -48,10 +49,14 @@ public record PolicyManifest(String text, String digest) {
   private static String proxyTables(ClusterSpec spec) {
     return spec.network().hasKubeProxy()
             && !"nftables".equals(spec.settings().kubeProxy().get("mode"))
-        ? spec.network().pods().all().stream()
-            .map(PolicyManifest::iptables)
-            .collect(Collectors.joining(" "))
+        ? tables(spec)
         : "";
+  }
+
+  private static String tables(ClusterSpec spec) {
+    return spec.network().pods().all().stream()
+        .map(PolicyManifest::iptables)
+        .collect(Collectors.joining(" "));
   }
 
   private static String iptables(Cidr network) {

@@ -47,13 +47,18 @@ spec:
         imagePullPolicy: IfNotPresent
         # kube-router restores a copy of the whole filter table, which deletes the chains that kube-proxy has created meanwhile.
         # If that breaks kube-proxy's first synchronization, the node has no Service rules until the next change, for up to an hour.
+        # kube-router also accepts packets before kube-proxy can reject them. Without the added rule, a connection to a Service without
+        # endpoints would leave through the node's gateway and hang, even after the Service has an endpoint again.
         command:
         - /bin/sh
         - -c
         - |
-          tries=0
+          tries=0 rule='KUBE-ROUTER-FORWARD -m conntrack --ctstate NEW -j KUBE-SERVICES'
+          for iptables in @TABLES@; do "$iptables" -w -D $rule 2> /dev/null; done
           for iptables in @PROXY_TABLES@; do
             until "$iptables-save" -t nat | grep -q '^-A KUBE-SERVICES ' || [ $((tries += 1)) -gt 40 ]; do sleep 0.5; done
+            "$iptables" -w -N KUBE-ROUTER-FORWARD 2> /dev/null
+            "$iptables" -w -I $rule
           done
           exec kube-router "$@"
         - sh
