@@ -33,7 +33,6 @@ final class RebuildE2E {
   private String fingerprint;
   private Set<String> orders = Set.of();
   private List<String> lines = List.of();
-  private long memoryOfRebuild;
 
   @BeforeAll
   void prepare(@TempDir Path scratch) throws IOException {
@@ -175,7 +174,7 @@ final class RebuildE2E {
   @Test
   @Order(3)
   void oneCommandBringsEverythingBack() throws Exception {
-    memoryOfRebuild = loseAndRebuild();
+    var _ = loseAndRebuild();
   }
 
   /** Returns the peak memory of the command, in MB. */
@@ -284,13 +283,15 @@ final class RebuildE2E {
   @Order(6)
   @Tag("long")
   void theMemoryOfTheControlMachineDoesNotGrowWithTheData() throws Exception {
-    long memoryOfCheck = memoryOfCheck();
-    String digest = files.run("head -c 2G /dev/urandom | tee large | md5sum");
     cluster.on(cluster.master, "/etc/mainstay/etcd-backup.sh");
     orderAndBackUp();
-    // restic has a cache of 64 MB and buffers for its downloads, which small backups do not fill.
-    assertThat(memoryOfCheck()).isLessThan(memoryOfCheck + 500);
-    assertThat(loseAndRebuild()).isLessThan(memoryOfRebuild + 500);
+    // restic has a cache and buffers for its downloads, which small backups do not fill.
+    long limit = memoryOfCheck() + 300;
+    // All hosts share one disk, so this backup would delay the pause of the database.
+    String digest = files.run("head -c 2G /dev/urandom | tee large | md5sum");
+    cluster.succeeds("volumes", "backup", files.claim());
+    assertThat(memoryOfCheck()).isLessThan(limit);
+    assertThat(loseAndRebuild()).isLessThan(limit);
     assertThat(files.run("md5sum < large")).isEqualTo(digest);
   }
 
