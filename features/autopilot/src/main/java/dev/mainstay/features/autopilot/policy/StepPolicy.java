@@ -131,6 +131,7 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
   private boolean canWait(Step<Action> step) {
     return step.reason() instanceof RepairReason
         || step.reason() == StepReason.OBJECT_DAMAGED
+        || step.reason() == StepReason.POLICIES_DIFFER
         || step.reason() == StepReason.NODE_REGISTERED_AGAIN
         || step.reason() == StepReason.SPARE_NOT_PREPARED
         || step.reason() == StepReason.REMOVAL_ABANDONED

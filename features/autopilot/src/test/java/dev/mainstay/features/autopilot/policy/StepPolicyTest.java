@@ -96,13 +96,27 @@ final class StepPolicyTest {
 
   @Test
   void aRepairOfThePodNetworkIsLeftOutAndBlocksNothing() {
-    Step<Action> repair =
+    isLeftOut(
         Steps.onCluster(
             "network/flannel",
             RepairReason.POD_NETWORK_DAMAGED,
             "restart flannel",
             Set.of(),
-            new Action.Verify());
+            new Action.Verify()));
+  }
+
+  @Test
+  void thePolicyControllerOfANewerMainstayIsLeftOutAndBlocksNothing() {
+    isLeftOut(
+        Steps.onCluster(
+            "cluster/policies/install",
+            StepReason.POLICIES_DIFFER,
+            "update the controller",
+            Set.of(),
+            new Action.Verify()));
+  }
+
+  private static void isLeftOut(Step<Action> repair) {
     Plan<Action> plan =
         new Plan<>(
             List.of(
