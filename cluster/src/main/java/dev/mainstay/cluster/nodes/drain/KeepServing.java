@@ -118,7 +118,8 @@ final class KeepServing {
     while (true) {
       List<Replicas> affected =
           observe().stream()
-              .filter(one -> one.isReplicated() && !one.readyOn(drain.node()).isEmpty())
+              .filter(one -> one.isReplicated() || one.isDatabase())
+              .filter(one -> !one.readyOn(drain.node()).isEmpty())
               .toList();
       affected.forEach(one -> readyBefore.putIfAbsent(one.workload(), one.ready().size()));
       readyBefore.forEach(readyAtFirst::putIfAbsent);
@@ -200,7 +201,11 @@ final class KeepServing {
         progress,
         () -> {
           List<Replicas> pending =
-              observe().stream().filter(one -> one.hasFewerReadyThan(readyBefore)).toList();
+              observe().stream()
+                  .filter(one ->
+                      one.hasFewerReadyThan(readyBefore)
+                          || (drain.isTemporary() && one.hasLostAnInstance(readyBefore)))
+                  .toList();
           return pending.isEmpty() || countdown.isOver(pending, staysCordoned)
               ? Wait.done(pending)
               : Wait.pending(names(pending));

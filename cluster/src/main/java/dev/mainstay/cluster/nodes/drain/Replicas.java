@@ -71,11 +71,21 @@ record Replicas(String workload, int desired, List<Pod> ready, boolean isSettled
   }
 
   /**
-   * Whether its pods are replicas. The budget of a Cluster of CloudNativePG is not enough: after a
-   * switchover, it can still count the new primary as a standby.
+   * Whether it is a Cluster of CloudNativePG. Its operator decides which pod may leave first. Its
+   * budget alone is not enough, because that can still count a new primary as a standby.
    */
+  boolean isDatabase() {
+    return workload.contains("/Cluster/");
+  }
+
+  /** A database has no desired count here, and its operator may not have recreated a pod yet. */
+  boolean hasLostAnInstance(Map<String, Integer> earlier) {
+    return isDatabase() && ready.size() < earlier.getOrDefault(workload, 0);
+  }
+
+  /** Whether its pods are interchangeable replicas. */
   boolean isReplicated() {
-    return workload.matches(".*/(ReplicaSet|StatefulSet|ReplicationController|Cluster)/.*");
+    return workload.matches(".*/(ReplicaSet|StatefulSet|ReplicationController)/.*");
   }
 
   /** {@code earlier} has the number of ready pods by workload. Scaling down is no loss. */
@@ -93,7 +103,8 @@ record Replicas(String workload, int desired, List<Pod> ready, boolean isSettled
    * that. The pods on the {@code draining} nodes are about to be evicted too.
    */
   boolean dependsOn(String node, Set<String> draining) {
-    return desired > 1
+    return isReplicated()
+        && desired > 1
         && !readyOn(node).isEmpty()
         && ready.stream().allMatch(pod -> pod.node().equals(node) || draining.contains(pod.node()));
   }

@@ -139,21 +139,41 @@ final class DrainNodeTest {
             "replicas drain replicas evict[w2] replicas replicas drain replicas undrain replicas");
   }
 
-  @Test
-  void theNextNodeWaitsForAnInstanceOfCloudNativePg() {
+  @ParameterizedTest
+  @ValueSource(strings = {"changing a/Cluster/db w1.demo.internal a/db-1", ""})
+  void theNextNodeWaitsForAnInstanceOfCloudNativePg(String evicted) {
     hosts.answer(
         "nodes/drain/replicas",
         _ ->
             new Output(
                 0,
                 """
-                %s a/Cluster/db w1.demo.internal a/db-1
                 ready a/Cluster/db w2.demo.internal a/db-2
+                %s
                 """
-                    .formatted(calls().contains("drain") ? "changing" : "ready"),
+                    .formatted(
+                        calls().contains("drain")
+                            ? evicted
+                            : "ready a/Cluster/db w1.demo.internal a/db-1"),
                 ""));
     assertThatThrownBy(() -> drains.whileDrained(W1, Duration.ZERO, reports::add, () -> {}))
         .hasMessageContainingAll("fewer ready pods", "a/Cluster/db");
+  }
+
+  @Test
+  void noInstanceOfCloudNativePgIsEvictedAhead() throws InterruptedException {
+    hosts.answer(
+        "nodes/drain/replicas",
+        _ ->
+            new Output(
+                0,
+                """
+                ready a/Cluster/db w1.demo.internal a/db-1
+                ready a/Cluster/db w1.demo.internal a/db-2
+                """,
+                ""));
+    drains.whileDrained(W1, LONG, reports::add, () -> {});
+    assertThat(calls()).isEqualTo("replicas drain undrain replicas");
   }
 
   @Test
