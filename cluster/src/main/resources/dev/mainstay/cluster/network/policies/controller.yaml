@@ -57,7 +57,7 @@ spec:
           for iptables in @TABLES@; do "$iptables" -w -D $rule 2> /dev/null; done
           for iptables in @PROXY_TABLES@; do
             until "$iptables-save" -t nat | grep -q '^-A KUBE-SERVICES ' || [ $((tries += 1)) -gt 40 ]; do sleep 0.5; done
-            "$iptables" -w -N KUBE-ROUTER-FORWARD 2> /dev/null
+            for chain in KUBE-ROUTER-FORWARD KUBE-SERVICES; do "$iptables" -w -N $chain 2> /dev/null; done
             "$iptables" -w -I $rule
           done
           exec kube-router "$@"
