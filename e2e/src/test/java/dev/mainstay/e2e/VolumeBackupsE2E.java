@@ -159,8 +159,11 @@ final class VolumeBackupsE2E {
   void onlyACompleteDumpIsABackup() {
     String annotate = "annotate --overwrite pvc " + Postgres.CLAIM + " mainstay.dev/backup-command";
     List<String> before = ids(DATABASE_CLAIM);
-    CLUSTER.kubectl(annotate + "='(echo half; pg_dump missing) | cat'");
-    assertThat(fails(1, "volumes", "backup", DATABASE_CLAIM)).contains("the backup command failed");
+    for (String command : List.of("(pg_dump missing) | cat", "echo half; pg_dump missing")) {
+      CLUSTER.kubectl(annotate + "='" + command + "'");
+      assertThat(fails(1, "volumes", "backup", DATABASE_CLAIM))
+          .contains("the backup command failed");
+    }
     assertThat(CLUSTER.status().findValuesAsString("code")).contains("volume-backup-failed");
     assertThat(ids(DATABASE_CLAIM)).isEqualTo(before);
     assertThat(

@@ -116,7 +116,7 @@ final class OtherImplementationsE2E {
               ours, theirs = (Client(sys.argv[1], api_endpoint=url, api_endpoint_hetzner=url, poll_interval=0.01) for url in sys.argv[2:4])
               [b] = ours.load_balancers.get_all(label_selector="mainstay-cluster=demo")
               services = [Service(s.protocol, s.listen_port, s.destination_port, s.proxyprotocol,
-                                  Check(c.protocol, c.port, c.interval, c.timeout, c.retries, Http(path=c.http.path, status_codes=c.http.status_codes)))
+                                  Check(c.protocol, c.port, c.interval, c.timeout, c.retries, Http(domain=c.http.domain, path=c.http.path, status_codes=c.http.status_codes)))
                           for s in b.services for c in [s.health_check]]
               new = theirs.load_balancers.create(b.name, b.load_balancer_type, services=services, labels=b.labels, location=b.location, network=b.private_net[0].network)
               [t] = b.targets
