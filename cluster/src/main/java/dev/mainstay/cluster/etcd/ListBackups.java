@@ -141,34 +141,34 @@ public record ListBackups(Hosts hosts, Clock clock) {
       return new InBucket(List.of(), List.of());
     }
     try (Bucket bucket = new Bucket(spec.etcdBackup().bucket().get(), clock)) {
-      Set<String> names = new HashSet<>(bucket.list(spec.name() + "-"));
-      List<String> complete =
-          names.stream()
-              .filter(name -> name.matches("[\\w.-]+\\.db\\.age"))
-              .filter(name -> names.containsAll(List.of(name + ".json", name + ".pki")))
-              .toList();
-      List<Backup> backups =
-          FanOut.map(complete, BUCKET_WINDOW, name -> described(bucket, name)).stream()
-              .flatMap(Optional::stream)
-              .toList();
-      List<String> intact = backups.stream().map(Backup::name).toList();
-      return new InBucket(
-          backups,
-          names.stream()
-              .filter(name -> name.matches("[\\w.-]+\\.db\\.age\\.json"))
-              .map(name -> name.replaceFirst("\\.json$", ""))
-              .filter(name -> !intact.contains(name))
-              .sorted()
-              .toList());
+      return inBucket(bucket, bucket.list(spec.name() + "-"));
     }
   }
 
-  private static Optional<Backup> described(Bucket bucket, String name)
-      throws InterruptedException {
-    return bucket
-        .read(name + ".json")
-        .flatMap(BackupRecord::parse)
-        .map(record -> new Backup(Optional.empty(), bucket.url(name), record, Location.BUCKET));
+  /** Sorts the objects of {@code listing} into backups. */
+  static InBucket inBucket(Bucket bucket, List<String> listing) throws InterruptedException {
+    Set<String> names = Set.copyOf(listing);
+    List<String> recorded =
+        names.stream()
+            .filter(name -> name.matches("[\\w.-]+\\.db\\.age\\.json"))
+            .map(name -> name.replaceFirst("\\.json$", ""))
+            .sorted()
+            .toList();
+    List<Optional<String>> records =
+        FanOut.map(recorded, BUCKET_WINDOW, name -> bucket.read(name + ".json"));
+    List<Backup> complete = new ArrayList<>();
+    List<String> damaged = new ArrayList<>();
+    for (int i = 0; i < recorded.size(); i++) {
+      String name = recorded.get(i);
+      Optional<BackupRecord> record = records.get(i).flatMap(BackupRecord::parse);
+      if (record.isPresent() && names.containsAll(List.of(name, name + ".pki"))) {
+        complete.add(new Backup(Optional.empty(), bucket.url(name), record.get(), Location.BUCKET));
+      } else if (records.get(i).isPresent()) {
+        // Without a record, a master has pruned the backup since the listing.
+        damaged.add(name);
+      }
+    }
+    return new InBucket(complete, damaged);
   }
 
   /** The backups in a local directory, newest first. */

@@ -16,7 +16,7 @@ final class RebuildSourceTest {
   private static final ClusterSpec SPEC = Fixture.spec(1, 0);
   private static final Instant NOW = Instant.ofEpochSecond(1000);
 
-  private static Backup backup(String clusterId, long second, boolean isEncrypted) {
+  static Backup backup(String clusterId, long second, boolean isEncrypted) {
     return new Backup(
         Optional.empty(),
         clusterId + second,

@@ -8,7 +8,6 @@ import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.etcd.RebuildSource;
 import dev.mainstay.cluster.etcd.members.EtcdError;
 import dev.mainstay.features.servers.ServerPlan;
-import dev.mainstay.features.volumes.rebuild.ClaimData;
 import dev.mainstay.features.volumes.rebuild.FindBackups;
 import dev.mainstay.features.volumes.rebuild.RebuildError;
 import dev.mainstay.model.Architecture;
@@ -82,9 +81,10 @@ public record CheckRebuild(ManagedCluster cluster, RebuildRequest request) {
               () ->
                   new FindBackups(spec, source, cluster.bundles().addons())
                       .choose(request.at(), now, Set.of(), request.accepted(), Long.MAX_VALUE));
-      choice.ifPresent(found -> problems.addAll(found.problems()));
-      List<ClaimData> claims = choice.map(FindBackups.Choice::claims).orElse(List.of());
-      choice.ifPresent(found -> found.waiting().forEach(claim -> problems.add(claim.decision())));
+      choice.ifPresent(found -> {
+        problems.addAll(found.problems());
+        found.waiting().forEach(claim -> problems.add(claim.decision()));
+      });
       Optional<ServerPlan.Summary> servers =
           spec.get(ProviderAccess.KEY).isEmpty()
               ? Optional.empty()
@@ -97,7 +97,7 @@ public record CheckRebuild(ManagedCluster cluster, RebuildRequest request) {
           spec.name().value(),
           now,
           Optional.of(new CheckReport.Etcd(source.name(), source.backup().at())),
-          claims,
+          choice.map(FindBackups.Choice::claims).orElse(List.of()),
           servers,
           problems);
     }
