@@ -4,7 +4,6 @@ import dev.mainstay.endpoint.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 
 /** A bucket for the backups of a playground, on an S3 server that listens on its bridge. */
 final class BackupBucket implements AutoCloseable {
@@ -16,11 +15,6 @@ final class BackupBucket implements AutoCloseable {
   private final S3Server etcdServer;
 
   BackupBucket(Cluster cluster, Path directory) throws IOException, InterruptedException {
-    this(cluster, directory, Duration.ZERO);
-  }
-
-  BackupBucket(Cluster cluster, Path directory, Duration cacheTime)
-      throws IOException, InterruptedException {
     Files.createDirectories(directory.resolve("s3/backups"));
     identity = Files.writeString(directory.resolve("etcd.key"), EtcdE2E.IDENTITY + "\n");
     secretKey = Files.writeString(directory.resolve("secret-key"), S3Server.SECRET_KEY + "\n");
@@ -28,8 +22,8 @@ final class BackupBucket implements AutoCloseable {
         Program.local(
                 "ip", "-o", "route", "get", cluster.playground.hosts().getFirst().address().value())
             .replaceFirst("(?s).* src (\\S+) .*", "$1");
-    server = new S3Server(address, directory.resolve("s3"), cacheTime);
-    etcdServer = new S3Server(address, directory.resolve("s3"), cacheTime, "unused");
+    server = new S3Server(address, directory.resolve("s3"));
+    etcdServer = new S3Server(address, directory.resolve("s3"), "unused");
   }
 
   /** The lines for the cluster file. */

@@ -51,7 +51,7 @@ final class DataLossE2E {
                 + "---\n{apiVersion: example.test/v1, kind: Database, metadata: {name: db}}\n");
     CLUSTER.set("addons", "{local-storage: {}, shop: {manifests: " + manifests + "}}");
     CLUSTER.succeeds("apply", "--yes");
-    bucket = new BackupBucket(CLUSTER, directory, Duration.ofMinutes(5));
+    bucket = new BackupBucket(CLUSTER, directory);
     OWNED.deploy();
     APP.deploy();
   }

@@ -120,7 +120,7 @@ final class DatabaseBackupsE2E {
   static void create() throws IOException, InterruptedException {
     CLUSTER.down();
     CLUSTER.succeeds("playground", "up", "--masters", "1", "--workers", "3", "--hosts-only");
-    bucket = new BackupBucket(CLUSTER, directory, Duration.ofMinutes(5));
+    bucket = new BackupBucket(CLUSTER, directory);
     addons =
         "local-storage: {}, %s, sqlite: {manifests: %s, images: [%s]}"
             .formatted(Postgres.addon(), SOURCES.resolve("sqlite.yaml"), SQLITE_IMAGE.archive());

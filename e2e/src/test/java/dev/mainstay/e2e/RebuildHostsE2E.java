@@ -9,7 +9,6 @@ import dev.mainstay.playground.HostOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,7 +29,7 @@ final class RebuildHostsE2E {
   void eachClaimGetsItsOwnDataOrWaits(@TempDir Path directory) throws Exception {
     cluster.down();
     cluster.succeeds("playground", "up", "--masters", "1", "--workers", "2", "--hosts-only");
-    try (BackupBucket bucket = new BackupBucket(cluster, directory, Duration.ofMinutes(5))) {
+    try (BackupBucket bucket = new BackupBucket(cluster, directory)) {
       Files.writeString(
           cluster.playground.clusterFile(), bucket.settings(), StandardOpenOption.APPEND);
       cluster.set("addons", "{local-storage: {}}");

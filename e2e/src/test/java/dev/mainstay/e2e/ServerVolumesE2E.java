@@ -43,7 +43,7 @@ final class ServerVolumesE2E {
   static void create() throws IOException, InterruptedException {
     CLUSTER.down();
     CLUSTER.succeeds("playground", "up", "--masters", "1", "--workers", "2", "--hosts-only");
-    bucket = new BackupBucket(CLUSTER, directory, Duration.ofMinutes(5));
+    bucket = new BackupBucket(CLUSTER, directory);
     CLUSTER.set("addons", "{local-storage: {}}");
     CLUSTER.set("volumes", bucket.volumes("never"));
     CLUSTER.succeeds("apply", "--yes");

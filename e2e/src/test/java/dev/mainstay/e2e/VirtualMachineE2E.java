@@ -111,7 +111,7 @@ final class VirtualMachineE2E {
   /** Neither a dump nor a volume of another host has the labels that SELinux gives every file. */
   @Test
   void aHostWithSelinuxReceivesVolumesAndRestoresDumps(@TempDir Path backups) throws Exception {
-    try (BackupBucket bucket = new BackupBucket(CLUSTER, backups, Duration.ofMinutes(5));
+    try (BackupBucket bucket = new BackupBucket(CLUSTER, backups);
         VirtualMachine machine = new VirtualMachine(CLUSTER, "selinux", folder)) {
       CLUSTER.set("addons", "{local-storage: {}}");
       CLUSTER.set("volumes", bucket.volumes("never"));

@@ -35,7 +35,7 @@ final class VolumeBackupsE2E {
   static void create() throws IOException, InterruptedException {
     CLUSTER.upWithProvider(1, 2);
     CLUSTER.succeeds("apply", "--yes", "--only", "servers/create");
-    bucket = new BackupBucket(CLUSTER, directory, Duration.ofMinutes(5));
+    bucket = new BackupBucket(CLUSTER, directory);
     Files.writeString(
         CLUSTER.playground.clusterFile(), bucket.settings(), StandardOpenOption.APPEND);
     CLUSTER.set("addons", "{local-storage: {}}");

@@ -32,7 +32,7 @@ final class VolumeDisksE2E {
     CLUSTER.upWithProvider(1, 2);
     CLUSTER.set("addons", "{local-storage: {}}");
     CLUSTER.succeeds("apply", "--yes");
-    bucket = new BackupBucket(CLUSTER, directory, Duration.ofMinutes(5));
+    bucket = new BackupBucket(CLUSTER, directory);
     APP.create();
   }
 

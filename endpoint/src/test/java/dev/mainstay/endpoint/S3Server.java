@@ -23,21 +23,16 @@ public final class S3Server implements AutoCloseable {
   private final Process process;
   private final String url;
 
-  /** Listens on a free port of the IPv4 address {@code address}, and returns when it is ready. */
-  public S3Server(String address, Path directory) throws IOException, InterruptedException {
-    this(address, directory, Duration.ZERO);
-  }
-
   /**
-   * Without a cache, changes on the disk show immediately, but each directory keeps a core busy.
+   * Listens on a free port of the IPv4 address {@code address}, and returns when it is ready. Later
+   * changes on the disk stay hidden for minutes. Without that cache, rclone keeps all cores busy.
    */
-  public S3Server(String address, Path directory, Duration cacheTime)
-      throws IOException, InterruptedException {
-    this(address, directory, cacheTime, OTHER_ACCESS_KEY);
+  public S3Server(String address, Path directory) throws IOException, InterruptedException {
+    this(address, directory, OTHER_ACCESS_KEY);
   }
 
   /** With another second identity, the server rejects {@link #OTHER_ACCESS_KEY}. */
-  public S3Server(String address, Path directory, Duration cacheTime, String secondAccessKey)
+  public S3Server(String address, Path directory, String secondAccessKey)
       throws IOException, InterruptedException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName(address))) {
@@ -52,7 +47,6 @@ public final class S3Server implements AutoCloseable {
                 "s3",
                 directory.toString(),
                 "--addr=" + address + ":" + port,
-                "--dir-cache-time=" + cacheTime.toSeconds() + "s",
                 "--auth-key=" + secondAccessKey + "," + SECRET_KEY,
                 "--auth-key=" + ACCESS_KEY + "," + SECRET_KEY)
             .redirectErrorStream(true)

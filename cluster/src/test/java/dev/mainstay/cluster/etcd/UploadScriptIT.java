@@ -116,7 +116,7 @@ final class UploadScriptIT extends ScriptSandbox {
       echo '{"clusterId":"0123abcd-0000","cluster":"demo","node":"'$1'"}' > /etc/mainstay/node.json
     }
     start_s3() {
-      RCLONE --config /dev/null serve s3 FOLDER/s3 --addr 127.0.0.1:9000 --dir-cache-time 0s --auth-key 'my-id,SECRET' \\
+      RCLONE --config /dev/null serve s3 FOLDER/s3 --addr 127.0.0.1:9000 --auth-key 'my-id,SECRET' \\
         --cert SHARED/ca.pem --key SHARED/key.pem 2> /run/s3.log &
       s3=$!
       until (: > /dev/tcp/127.0.0.1/9000) 2> /dev/null; do kill -0 $s3 || { cat /run/s3.log; exit 1; }; sleep 0.1; done
@@ -276,9 +276,7 @@ final class UploadScriptIT extends ScriptSandbox {
       Files.writeString(objects().resolve("demo-0123abcd-0-note-" + i), "theirs");
     }
 
-    // Without its cache, rclone reads the whole directory again for each object.
-    String master = connected(Duration.ofDays(1), 3).replace("--dir-cache-time 0s", "");
-    Result result = sandbox(master + BACKUP + " > /dev/null; echo $?\n");
+    Result result = sandbox(connected(Duration.ofDays(1), 3) + BACKUP + " > /dev/null; echo $?\n");
 
     assertThat(result.out()).as(result.err()).isEqualTo("0\n");
     assertThat(snapshots())

@@ -12,7 +12,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -30,7 +29,7 @@ final class FaultyBucket implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
 
   FaultyBucket(Path directory) throws IOException, InterruptedException {
-    server = new S3Server("127.0.0.1", directory, Duration.ofHours(1));
+    server = new S3Server("127.0.0.1", directory);
     Thread.ofVirtual().start(this::accept);
   }
 

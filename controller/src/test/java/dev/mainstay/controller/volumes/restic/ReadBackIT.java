@@ -30,8 +30,7 @@ final class ReadBackIT {
           Files.writeString(
               objects.resolve(Sha256.of(String.valueOf(i).getBytes(UTF_8))), String.valueOf(i)));
     }
-    try (S3Server server =
-        new S3Server("127.0.0.1", directory.resolve("s3"), Duration.ofHours(1))) {
+    try (S3Server server = new S3Server("127.0.0.1", directory.resolve("s3"))) {
       S3Client bucket =
           new S3Client(
               Map.of(

@@ -21,7 +21,6 @@ import dev.mainstay.model.file.VolumeBackupKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +40,7 @@ final class CheckKeyScopeIT {
     this.directory = directory;
     Files.writeString(
         Files.createDirectories(directory.resolve("etcd/prod")).resolve("backup"), "data");
-    server = new S3Server("127.0.0.1", directory, Duration.ofMinutes(1));
+    server = new S3Server("127.0.0.1", directory);
   }
 
   @AfterEach
