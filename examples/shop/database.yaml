@@ -7,6 +7,8 @@ spec:
   imageName: ghcr.io/cloudnative-pg/postgresql:17-standard-trixie
   affinity: {podAntiAffinityType: required}
   storage: {size: 1Gi}
+  # Without requests, a pod gets almost no CPU time on a busy node, and is the first to be evicted.
+  resources: {requests: {cpu: 500m, memory: 256Mi}}
   # An order is acknowledged only after a second instance has it.
   postgresql:
     synchronous: {method: any, number: 1}

@@ -24,6 +24,7 @@ spec:
           imagePullPolicy: Never
           env:
             - {name: DATABASE_URL, valueFrom: {secretKeyRef: {name: db-app, key: uri}}}
+          resources: {requests: {cpu: 100m, memory: 32Mi}}
           readinessProbe: {httpGet: {path: /, port: 8080}, periodSeconds: 2, timeoutSeconds: 5}
           # Traefik must learn that the pod is leaving before it stops.
           lifecycle: {preStop: {sleep: {seconds: 5}}}
