@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.function.Consumer;
 
 /**
@@ -131,8 +130,8 @@ public final class Outline {
 
   /** Reports the steps of a round as the progress of the current step. */
   private final class Forwarder implements RunObserver, RunListener<Action> {
-    /** The progress of each running step. The one that has reported last is shown. */
-    private final SequencedMap<String, String> running = new LinkedHashMap<>();
+    private final RunningSteps running =
+        new RunningSteps(text -> tell(listener -> listener.progressed(step(), text)));
 
     /** A plan leaves out an unreachable host, so it would not do what was approved. */
     @Override
@@ -149,7 +148,7 @@ public final class Outline {
 
     @Override
     public void started(Step<Action> inner) {
-      show(inner.id(), inner.id());
+      running.show(inner.id(), inner.id());
     }
 
     @Override
@@ -157,22 +156,13 @@ public final class Outline {
       if (text.startsWith(Apply.Progress.WARNING)) {
         tell(listener -> listener.progressed(step(), text));
       } else {
-        show(inner.id(), inner.id() + ": " + text);
+        running.show(inner.id(), inner.id() + ": " + text);
       }
     }
 
     @Override
-    public synchronized void ended(Step<Action> inner, StepResult result) {
-      boolean wasShown = !running.isEmpty() && running.lastEntry().getKey().equals(inner.id());
-      running.remove(inner.id());
-      if (wasShown && !running.isEmpty()) {
-        show(running.lastEntry().getKey(), running.lastEntry().getValue());
-      }
-    }
-
-    private synchronized void show(String id, String text) {
-      running.putLast(id, text);
-      tell(listener -> listener.progressed(step(), text));
+    public void ended(Step<Action> inner, StepResult result) {
+      running.end(inner.id());
     }
   }
 }
