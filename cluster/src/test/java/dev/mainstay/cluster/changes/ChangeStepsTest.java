@@ -145,7 +145,8 @@ final class ChangeStepsTest {
             "m1 nodes/join/credentials",
             "m2 nodes/join/join");
     FakeHosts.Ran join = hosts.ran.getLast();
-    assertThat(join.arguments()).containsExactly(HostFile.sha256(join.stdin()), "master");
+    assertThat(join.arguments())
+        .containsExactly(HostFile.sha256(join.stdin()), "master", "m2.demo.internal");
     assertThat(join.stdin().lines().map(line -> line.split(" ", -1)[1]))
         .containsExactly(
             "/etc/kubernetes/pki/ca.key",

@@ -224,8 +224,20 @@ final class NodeScriptsIT extends ScriptSandbox {
     String none = kubeadm.replace("{1..200}", "{1..20}");
     assertThat(afterPhases(none + fed("nodes/join/join", "", "master") + calls).out())
         .isEqualTo("exit 1\n0\n");
-    assertThat(afterPhases(none + fed("nodes/join/join", "", "worker") + calls).out())
+    assertThat(afterPhases(none + fed("nodes/join/join", "", "worker", "w1") + calls).out())
         .isEqualTo("exit 1\n0\n");
+  }
+
+  @Test
+  void aWorkerHasJoinedOnlyWhenItsNodeExists() throws Exception {
+    String registersLate =
+        """
+        echo 'exit 0' > /usr/local/bin/kubeadm
+        echo 'echo "${*: -1} $(cat /etc/mainstay/stage)" >> /run/gets; [ $(wc -l < /run/gets) = 3 ]' > /usr/local/bin/kubectl
+        """;
+    String join = fed("nodes/join/join", "", "worker", "w1");
+    assertThat(afterPhases(registersLate + join + "; cat /run/gets /etc/mainstay/stage").out())
+        .isEqualTo("/api/v1/nodes/w1 started\n".repeat(3) + "joined\n");
   }
 
   @Test

@@ -62,7 +62,7 @@ record JoinNode(
         node.isMaster() ? "joining the control plane" : "joining the cluster",
         "nodes/join/join",
         files(node, credentials),
-        List.of(node.role().word()),
+        List.of(node.role().word(), spec.kubernetesName(node).value()),
         KUBEADM);
   }
 
