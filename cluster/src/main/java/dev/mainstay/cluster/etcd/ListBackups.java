@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -154,17 +155,23 @@ public record ListBackups(Hosts hosts, Clock clock) {
             .map(name -> name.replaceFirst("\\.json$", ""))
             .sorted()
             .toList();
-    List<Optional<String>> records =
-        FanOut.map(recorded, BUCKET_WINDOW, name -> bucket.read(name + ".json"));
+    // A record is missing if a master has pruned its backup since the listing.
+    List<Map.Entry<String, String>> records =
+        FanOut.map(
+                recorded,
+                BUCKET_WINDOW,
+                name -> bucket.read(name + ".json").map(text -> Map.entry(name, text)))
+            .stream()
+            .flatMap(Optional::stream)
+            .toList();
     List<Backup> complete = new ArrayList<>();
     List<String> damaged = new ArrayList<>();
-    for (int i = 0; i < recorded.size(); i++) {
-      String name = recorded.get(i);
-      Optional<BackupRecord> record = records.get(i).flatMap(BackupRecord::parse);
+    for (Map.Entry<String, String> read : records) {
+      String name = read.getKey();
+      Optional<BackupRecord> record = BackupRecord.parse(read.getValue());
       if (record.isPresent() && names.containsAll(List.of(name, name + ".pki"))) {
         complete.add(new Backup(Optional.empty(), bucket.url(name), record.get(), Location.BUCKET));
-      } else if (records.get(i).isPresent()) {
-        // Without a record, a master has pruned the backup since the listing.
+      } else {
         damaged.add(name);
       }
     }

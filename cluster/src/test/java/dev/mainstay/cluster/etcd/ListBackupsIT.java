@@ -3,16 +3,12 @@ package dev.mainstay.cluster.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.etcd.bucket.Bucket;
+import dev.mainstay.cluster.etcd.bucket.TestBuckets;
 import dev.mainstay.endpoint.S3Server;
-import dev.mainstay.model.BucketSpec;
-import dev.mainstay.model.SecretSource;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,15 +28,7 @@ final class ListBackupsIT {
     Files.writeString(objects.resolve("torn.db.age.json"), record.substring(0, 50));
 
     try (S3Server server = new S3Server("127.0.0.1", directory);
-        Bucket bucket =
-            new Bucket(
-                new BucketSpec(
-                    URI.create(server.url() + "/bucket"),
-                    new SecretSource.Literal(S3Server.ACCESS_KEY),
-                    new SecretSource.Literal(S3Server.SECRET_KEY),
-                    Optional.empty(),
-                    Optional.empty()),
-                Clock.systemUTC())) {
+        Bucket bucket = TestBuckets.bucket(server.url() + "/bucket", S3Server.SECRET_KEY)) {
       List<String> listing = new ArrayList<>(bucket.list(""));
       listing.addAll(List.of("pruned.db.age", "pruned.db.age.pki", "pruned.db.age.json"));
 

@@ -1,18 +1,14 @@
 package dev.mainstay.cluster.etcd.bucket;
 
+import static dev.mainstay.cluster.etcd.bucket.TestBuckets.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.endpoint.S3Server;
-import dev.mainstay.model.BucketSpec;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.SecretSource;
 import java.io.ByteArrayOutputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,17 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("rclone")
 final class BucketIT {
   @TempDir private Path directory = Path.of("");
-
-  private static Bucket bucket(String url, String secret) {
-    return new Bucket(
-        new BucketSpec(
-            URI.create(url),
-            new SecretSource.Literal(S3Server.ACCESS_KEY),
-            new SecretSource.Literal(secret),
-            Optional.empty(),
-            Optional.empty()),
-        Clock.systemUTC());
-  }
 
   private static void fails(String url, String secret, BucketError code) {
     try (Bucket bucket = bucket(url, secret)) {
