@@ -134,12 +134,18 @@ final class PolicyScriptsIT extends ScriptSandbox {
             printf '#!/bin/sh\\necho >> /run/pauses\\n' > sleep
             printf '#!/bin/sh\\n[ $(wc -l < /run/pauses) -lt %d ] || echo -A KUBE-SERVICES -j KUBE-NODEPORTS\\n' > iptables-save
             printf '#!/bin/sh\\necho "$1" $(wc -l < /run/pauses)\\n' > kube-router
-            chmod 755 sleep iptables-save kube-router
+            printf '#!/bin/sh\\necho "$2 $3"\\n' > iptables
+            chmod 755 sleep iptables iptables-save kube-router
             PATH=$PWD:$PATH sh -s -- --flag << 'EOF'
             %sEOF
             """
                 .formatted(delay, start));
-    assertThat(result.out()).isEqualTo("--flag " + pauses + "\n");
+    String jump =
+        mode.equals("iptables")
+            ? "-N KUBE-ROUTER-FORWARD\n-N KUBE-SERVICES\n-I KUBE-ROUTER-FORWARD\n"
+            : "";
+    assertThat(result.out())
+        .isEqualTo("-D KUBE-ROUTER-FORWARD\n" + jump + "--flag " + pauses + "\n");
   }
 
   @Test
