@@ -232,7 +232,7 @@ final class NodeScriptsIT extends ScriptSandbox {
   void aWorkerHasJoinedOnlyWhenItsNodeExists() throws Exception {
     String registersLate =
         """
-        echo 'exit 0' > /usr/local/bin/kubeadm
+        echo 'mkdir -p /var/lib/kubelet/pki; touch /var/lib/kubelet/{config.yaml,pki/kubelet-client-current.pem}' > /usr/local/bin/kubeadm
         echo 'echo "${*: -1} $(cat /etc/mainstay/stage)" >> /run/gets; [ $(wc -l < /run/gets) = 3 ]' > /usr/local/bin/kubectl
         """;
     String join = fed("nodes/join/join", "", "worker", "w1");

@@ -1,6 +1,6 @@
 # Joins this host. Standard input: MODE PATH BASE64 a line (configuration, discovery, and for a master the CA files). $2: its role.
 # $3: the name of its Node. The token is removed again whatever happens.
-# Needs: api/readiness clients cross-signing files input kubeconfig leftovers node nodes/join/kubeadm pods step-lock write-files
+# Needs: api/readiness clients cross-signing failures files input kubeconfig leftovers node nodes/join/kubeadm pods step-lock write-files
 take_input "$1"
 one_at_a_time
 grep -q '[a-z]' /etc/mainstay/stage 2> /dev/null && fail host-changed-during-run "another run has started to set up this host (stage: $(cat /etc/mainstay/stage))" 75
@@ -66,15 +66,15 @@ if [ "$2" = master ]; then
 else
   run_kubeadm join
 fi
-# A worker's kubelet whose certificate took its time asked for its pods without one, and asks again only after a back-off of up to ten seconds
-if [ "$2" = worker ] && [ $(($(stat -L -c %Y /var/lib/kubelet/pki/kubelet-client-current.pem) - $(stat -c %Y /var/lib/kubelet/config.yaml))) -gt 1 ]; then
-  systemctl restart kubelet.service
-fi
-# kubeadm does not wait for a worker's Node, which the next steps change.
 if [ "$2" = worker ]; then
+  # If its certificate was late, the kubelet has asked for its pods without one. It would retry only after up to ten seconds.
+  if [ $(($(stat -L -c %Y /var/lib/kubelet/pki/kubelet-client-current.pem) - $(stat -c %Y /var/lib/kubelet/config.yaml))) -gt 1 ]; then
+    systemctl restart kubelet.service
+  fi
+  # kubeadm does not wait for the Node, which the next steps change.
   deadline=$((SECONDS + 120))
   until found=$(as_node get --raw "/api/v1/nodes/$3" 2>&1); do
-    [ $SECONDS -lt $deadline ] || die "the kubelet has not registered the Node $3: $found"
+    [ $SECONDS -lt $deadline ] || die "the kubelet has not registered the Node $3: $(failed_kubelet; echo "$found")"
     sleep 0.2
   done
 fi
