@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
  * <pre>
  * 1. Admit a drain once each replicated workload on its node has a ready pod on a node that is not
  *    being drained. If all ready pods are on this node, evict one of them ahead. Refuse the drain
- *    if this run is the reason why the other pods are not ready.
+ *    if this run is the reason why the other pods are not ready. A database loses the instances of
+ *    only one node at a time.
  * 2. The caller drains the node, and releases it if it returns to service.
  * 3. Wait until each workload has as many ready pods as before.
  * </pre>
@@ -102,7 +103,7 @@ final class KeepServing {
           if (!stuck.isEmpty()) {
             throw refusal(drain, stuck);
           }
-          progress.warn("these workloads have no ready pod on another node: " + names(atRisk));
+          progress.warn("these workloads have too few ready pods on other nodes: " + names(atRisk));
           admitted.put(drain, Set.copyOf(readyBefore.keySet()));
           return Wait.done(readyBefore);
         });
@@ -128,7 +129,9 @@ final class KeepServing {
         throw refusal(drain, atRisk);
       }
       List<Replicas> fresh =
-          atRisk.stream().filter(one -> !handled.contains(one.workload())).toList();
+          atRisk.stream()
+              .filter(one -> one.isReplicated() && !handled.contains(one.workload()))
+              .toList();
       if (fresh.isEmpty()) {
         return atRisk;
       }
@@ -140,7 +143,7 @@ final class KeepServing {
   private static Failure refusal(Drain drain, List<Replicas> workloads) {
     return new Failure.Failed(
         PlanError.EVICTED_PODS_NOT_READY,
-        "%s was not drained, because it runs the last ready pods of these workloads: %s"
+        "%s was not drained, because these workloads have too few ready pods elsewhere: %s"
             .formatted(drain.node(), names(workloads)),
         "Make their other pods ready before you run the same command again, because the next run"
             + " only warns. To wait longer, pass `--drain-timeout`.");
@@ -151,7 +154,11 @@ final class KeepServing {
       Drain drain, List<Replicas> affected, Set<String> workloads) {
     Set<String> draining = admitted.keySet().stream().map(Drain::node).collect(Collectors.toSet());
     List<Replicas> atRisk =
-        affected.stream().filter(one -> one.dependsOn(drain.node(), draining)).toList();
+        affected.stream()
+            .filter(one ->
+                one.dependsOn(drain.node(), draining)
+                    || one.isDisruptedDatabase(readyAtFirst, draining))
+            .toList();
     if (atRisk.isEmpty()) {
       admitted.put(drain, Set.copyOf(workloads));
     }
@@ -201,11 +208,7 @@ final class KeepServing {
         progress,
         () -> {
           List<Replicas> pending =
-              observe().stream()
-                  .filter(one ->
-                      one.hasFewerReadyThan(readyBefore)
-                          || (drain.isTemporary() && one.hasLostAnInstance(readyBefore)))
-                  .toList();
+              observe().stream().filter(one -> one.hasFewerReadyThan(readyBefore)).toList();
           return pending.isEmpty() || countdown.isOver(pending, staysCordoned)
               ? Wait.done(pending)
               : Wait.pending(names(pending));

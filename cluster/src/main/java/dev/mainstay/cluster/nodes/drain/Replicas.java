@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * The pods of one controller, except for a DaemonSet.
  *
  * @param workload {@code NAMESPACE/KIND/NAME}
- * @param desired for a controller without a count, such as a Job or an operator, its number of pods
+ * @param desired for a controller without a count, such as a Job, its number of pods
  * @param ready without the pods on nodes that are not Ready
  * @param isSettled whether waiting changes nothing: no pod is about to be created, to start or to
  *     exit. The missing pods are unschedulable, or on nodes that are not Ready
@@ -78,9 +78,14 @@ record Replicas(String workload, int desired, List<Pod> ready, boolean isSettled
     return workload.contains("/Cluster/");
   }
 
-  /** A database has no desired count here, and its operator may not have recreated a pod yet. */
-  boolean hasLostAnInstance(Map<String, Integer> earlier) {
-    return isDatabase() && ready.size() < earlier.getOrDefault(workload, 0);
+  /**
+   * Whether it is a database with an instance that has not returned yet, or is about to be evicted
+   * from one of the {@code draining} nodes.
+   */
+  boolean isDisruptedDatabase(Map<String, Integer> earlier, Set<String> draining) {
+    return isDatabase()
+        && (hasFewerReadyThan(earlier)
+            || ready.stream().anyMatch(pod -> draining.contains(pod.node())));
   }
 
   /** Whether its pods are interchangeable replicas. */

@@ -6,7 +6,7 @@
 template='{{range $item := .items}}{{if eq .kind "Node"}}
   {{- range .status.conditions}}{{if and (eq .type "Ready") (ne .status "True")}}down {{$item.metadata.name}}{{"\n"}}{{end}}{{end}}
 {{- else if ne .kind "Pod"}}
-  {{- if .spec.replicas}}desired {{.metadata.namespace}}/{{.kind}}/{{.metadata.name}} {{.spec.replicas}}{{"\n"}}{{end}}
+  {{- with or .spec.replicas .spec.instances}}desired {{$item.metadata.namespace}}/{{$item.kind}}/{{$item.metadata.name}} {{.}}{{"\n"}}{{end}}
 {{- else if not (eq .status.phase "Succeeded" "Failed")}}{{$state := "changing"}}
   {{- if not .metadata.deletionTimestamp}}{{range .status.conditions}}
     {{- if and (eq .type "Ready") (eq .status "True")}}{{$state = "ready"}}{{end}}
@@ -18,7 +18,9 @@ template='{{range $item := .items}}{{if eq .kind "Node"}}
   {{- end}}{{end}}
 {{- end}}{{end}}'
 kinds=nodes,replicasets.apps,statefulsets.apps,replicationcontrollers,pods
-until found=$(kubectl_here --request-timeout 30s get $kinds -A -o "go-template=$template"); do
+databases=clusters.postgresql.cnpg.io
+until defined=$(kubectl_here --request-timeout 30s get customresourcedefinitions $databases --ignore-not-found -o name) &&
+  found=$(kubectl_here --request-timeout 30s get "$kinds${defined:+,$databases}" -A -o "go-template=$template"); do
   [ $SECONDS -lt 30 ] || exit 75
   sleep 1
 done

@@ -41,10 +41,12 @@ final class DrainNodeTest {
   private static final NodeSpec W1 = Fixture.node(SPEC, "w1");
   private static final NodeSpec W2 = Fixture.node(SPEC, "w2");
   private static final Duration LONG = Duration.ofHours(1);
+  private static final String DATABASE = "a/Cluster/db";
 
   private final FakeHosts hosts = new FakeHosts();
   private final List<String> reports = new ArrayList<>();
   private final DrainNode drains;
+  private String workload = "a/ReplicaSet/web";
   private Consumer<NodeSpec> guard = _ -> {};
 
   DrainNodeTest(@TempDir Path directory) {
@@ -85,10 +87,10 @@ final class DrainNodeTest {
               IntStream.range(0, pods.length)
                   .mapToObj(i ->
                       "%s.demo.internal a/web-%d\n"
-                          .formatted(pods[i].replace(" ", " a/ReplicaSet/web "), i))
+                          .formatted(pods[i].replace(" ", " " + workload + " "), i))
                   .collect(
                       Collectors.joining(
-                          "", "down w9.demo.internal\ndesired a/ReplicaSet/web 2\n", "")),
+                          "", "down w9.demo.internal\ndesired " + workload + " 2\n", "")),
               "");
         });
   }
@@ -140,40 +142,30 @@ final class DrainNodeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"changing a/Cluster/db w1.demo.internal a/db-1", ""})
-  void theNextNodeWaitsForAnInstanceOfCloudNativePg(String evicted) {
-    hosts.answer(
-        "nodes/drain/replicas",
-        _ ->
-            new Output(
-                0,
-                """
-                ready a/Cluster/db w2.demo.internal a/db-2
-                %s
-                """
-                    .formatted(
-                        calls().contains("drain")
-                            ? evicted
-                            : "ready a/Cluster/db w1.demo.internal a/db-1"),
-                ""));
+  @ValueSource(strings = {"changing w1, ready w2", "ready w2"})
+  void theNextNodeWaitsForAnInstanceOfCloudNativePg(String afterEviction) {
+    workload = DATABASE;
+    observes("ready w1, ready w2", afterEviction);
     assertThatThrownBy(() -> drains.whileDrained(W1, Duration.ZERO, reports::add, () -> {}))
-        .hasMessageContainingAll("fewer ready pods", "a/Cluster/db");
+        .hasMessageContainingAll("fewer ready pods", DATABASE);
   }
 
   @Test
   void noInstanceOfCloudNativePgIsEvictedAhead() throws InterruptedException {
-    hosts.answer(
-        "nodes/drain/replicas",
-        _ ->
-            new Output(
-                0,
-                """
-                ready a/Cluster/db w1.demo.internal a/db-1
-                ready a/Cluster/db w1.demo.internal a/db-2
-                """,
-                ""));
+    workload = DATABASE;
+    observes("ready w1, ready w1");
     drains.whileDrained(W1, LONG, reports::add, () -> {});
     assertThat(calls()).isEqualTo("replicas drain undrain replicas");
+  }
+
+  @Test
+  void aParallelDrainWaitsUntilTheDatabaseHasItsInstanceBack() throws InterruptedException {
+    workload = DATABASE;
+    observes("ready w1, ready w2", "ready w1, ready w2", "ready w2", "ready w3, ready w2");
+    drains.whileDrained(
+        W1, LONG, reports::add, () -> drains.beforeRemoval(W2, Duration.ZERO, reports::add));
+    assertThat(calls())
+        .isEqualTo("replicas drain replicas replicas replicas drain replicas undrain replicas");
   }
 
   @Test
@@ -249,7 +241,7 @@ final class DrainNodeTest {
   void theLastReplicaStaysIfTheReplacementOfTheFirstDoesNotStart() {
     observes("ready w1, ready w1", "ready w1, changing w2");
     assertThatThrownBy(() -> drains.whileDrained(W1, Duration.ZERO, reports::add, () -> {}))
-        .hasMessageContaining("runs the last ready pods of these workloads: a/ReplicaSet/web");
+        .hasMessageContaining("too few ready pods elsewhere: a/ReplicaSet/web");
     assertThat(calls()).isEqualTo("replicas evict[w1, a/web-1] replicas undrain");
   }
 
