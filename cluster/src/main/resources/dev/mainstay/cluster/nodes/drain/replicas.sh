@@ -1,6 +1,7 @@
 # Prints "desired WORKLOAD COUNT" for each workload with replicas, "down NODE" for each node that is not Ready, and "STATE WORKLOAD NODE
 # NAMESPACE/POD" for each pod that has a controller and has not exited. WORKLOAD is NAMESPACE/KIND/NAME. STATE is "ready", "unschedulable",
 # or "changing" for a pod that starts or terminates. Changes nothing.
+# A drain polls this list, so it is filtered on the master: all pods of a large cluster are tens of megabytes.
 # Needs: clients
 # shellcheck disable=SC2016  # the variables belong to the template
 template='{{range $item := .items}}{{if eq .kind "Node"}}
