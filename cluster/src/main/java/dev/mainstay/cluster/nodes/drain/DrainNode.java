@@ -157,17 +157,21 @@ public final class DrainNode {
       throws InterruptedException {
     KeepServing.Drain drain =
         new KeepServing.Drain(spec.kubernetesName(node).value(), false, timeout);
-    Map<String, Integer> readyBefore = admit(node, drain, progress);
-    evictAll(
-        node,
-        timeout,
-        remedy ->
-            Message.of(
-                "The node is cordoned and still in the cluster. %s To keep the node, add it back to"
-                    + " the cluster file and run %s, which uncordons it.",
-                remedy, mainstay("apply")),
-        progress);
-    warnOfMissingPods(workloads.awaitRecovery(drain, readyBefore, true, progress), progress);
+    try {
+      Map<String, Integer> readyBefore = admit(node, drain, progress);
+      evictAll(
+          node,
+          timeout,
+          remedy ->
+              Message.of(
+                  "The node is cordoned and still in the cluster. %s To keep the node, add it back"
+                      + " to the cluster file and run %s, which uncordons it.",
+                  remedy, mainstay("apply")),
+          progress);
+      warnOfMissingPods(workloads.awaitRecovery(drain, readyBefore, true, progress), progress);
+    } finally {
+      workloads.finish(drain);
+    }
   }
 
   /**
@@ -208,6 +212,8 @@ public final class DrainNode {
         failed.addSuppressed(alsoFailed);
       }
       throw failed;
+    } finally {
+      workloads.finish(drain);
     }
   }
 

@@ -57,6 +57,9 @@ final class KeepServing {
   /** The admitted drains, each with the workloads that had a ready pod on its node. */
   private final Map<Drain, Set<String>> admitted = new ConcurrentHashMap<>();
 
+  /** The drains that have ended, although their nodes do not return to service. */
+  private final Set<Drain> finished = ConcurrentHashMap.newKeySet();
+
   /** How many pods of each workload were ready before this run evicted any of them. */
   private final Map<String, Integer> readyAtFirst = new ConcurrentHashMap<>();
 
@@ -90,23 +93,43 @@ final class KeepServing {
         progress,
         () -> {
           List<Replicas> atRisk = admitOrEvictAhead(drain, readyBefore, handled);
-          if (atRisk.isEmpty()) {
-            return Wait.done(readyBefore);
-          }
-          if (!countdown.isOver(atRisk, true)) {
-            return Wait.pending(names(atRisk));
-          }
-          List<Replicas> stuck =
-              atRisk.stream()
-                  .filter(one -> !one.isSettled() && one.hasFewerReadyThan(readyAtFirst))
-                  .toList();
-          if (!stuck.isEmpty()) {
-            throw refusal(drain, stuck);
-          }
-          progress.warn("these workloads have too few ready pods on other nodes: " + names(atRisk));
-          admitted.put(drain, Set.copyOf(readyBefore.keySet()));
-          return Wait.done(readyBefore);
+          return atRisk.isEmpty()
+                  || admitAfterTimeout(drain, atRisk, readyBefore.keySet(), countdown, progress)
+              ? Wait.done(readyBefore)
+              : Wait.pending(names(atRisk));
         });
+  }
+
+  /** The timeout does not run while another drain is at work on one of the databases. */
+  private synchronized boolean admitAfterTimeout(
+      Drain drain,
+      List<Replicas> atRisk,
+      Set<String> workloads,
+      Countdown countdown,
+      Progress progress) {
+    if (atRisk.stream().filter(Replicas::isDatabase).anyMatch(this::hasUnfinishedDrain)) {
+      countdown.restart();
+      return false;
+    }
+    if (!countdown.isOver(atRisk, true)) {
+      return false;
+    }
+    List<Replicas> stuck =
+        atRisk.stream()
+            .filter(one -> !one.isSettled() && one.hasFewerReadyThan(readyAtFirst))
+            .toList();
+    if (!stuck.isEmpty()) {
+      throw refusal(drain, stuck);
+    }
+    progress.warn("these workloads have too few ready pods on other nodes: " + names(atRisk));
+    admitted.put(drain, Set.copyOf(workloads));
+    return true;
+  }
+
+  private boolean hasUnfinishedDrain(Replicas one) {
+    return admitted.entrySet().stream()
+        .anyMatch(entry ->
+            !finished.contains(entry.getKey()) && entry.getValue().contains(one.workload()));
   }
 
   /**
@@ -122,7 +145,7 @@ final class KeepServing {
               .filter(one -> one.isReplicated() || one.isDatabase())
               .filter(one -> !one.readyOn(drain.node()).isEmpty())
               .toList();
-      affected.forEach(one -> readyBefore.putIfAbsent(one.workload(), one.ready().size()));
+      affected.forEach(one -> readyBefore.merge(one.workload(), one.ready().size(), Math::max));
       readyBefore.forEach(readyAtFirst::putIfAbsent);
       List<Replicas> atRisk = tryAdmit(drain, affected, readyBefore.keySet());
       if (hasFailed && !atRisk.isEmpty()) {
@@ -155,9 +178,8 @@ final class KeepServing {
     Set<String> draining = admitted.keySet().stream().map(Drain::node).collect(Collectors.toSet());
     List<Replicas> atRisk =
         affected.stream()
-            .filter(one ->
-                one.dependsOn(drain.node(), draining)
-                    || one.isDisruptedDatabase(readyAtFirst, draining))
+            .filter(
+                one -> one.dependsOn(drain.node(), draining) || one.isDisruptedDatabase(draining))
             .toList();
     if (atRisk.isEmpty()) {
       admitted.put(drain, Set.copyOf(workloads));
@@ -188,6 +210,11 @@ final class KeepServing {
   /** The pods on the node of {@code drain} count again. */
   void release(Drain drain) {
     admitted.remove(drain);
+  }
+
+  /** No other drain waits for {@code drain} any longer. The pods on its node still do not count. */
+  void finish(Drain drain) {
+    finished.add(drain);
   }
 
   /**
@@ -242,6 +269,11 @@ final class KeepServing {
       this.timeout = timeout;
     }
 
+    void restart() {
+      since = Wait.Timer.SYSTEM.now();
+      settledRounds = 0;
+    }
+
     /** Must be called once for each observation. */
     boolean isOver(List<Replicas> pending, boolean endsWhenSettled) {
       List<Set<String>> returning =
@@ -251,7 +283,7 @@ final class KeepServing {
               .toList();
       if (pending.stream()
           .anyMatch(one -> returning.stream().anyMatch(had -> had.contains(one.workload())))) {
-        since = Wait.Timer.SYSTEM.now();
+        restart();
       } else if (Wait.Timer.SYSTEM.now().minus(since).compareTo(timeout) >= 0) {
         return true;
       }

@@ -79,12 +79,12 @@ record Replicas(String workload, int desired, List<Pod> ready, boolean isSettled
   }
 
   /**
-   * Whether it is a database with an instance that has not returned yet, or is about to be evicted
-   * from one of the {@code draining} nodes.
+   * Whether it is a database with an instance that is not ready, or is about to be evicted from one
+   * of the {@code draining} nodes.
    */
-  boolean isDisruptedDatabase(Map<String, Integer> earlier, Set<String> draining) {
+  boolean isDisruptedDatabase(Set<String> draining) {
     return isDatabase()
-        && (hasFewerReadyThan(earlier)
+        && (ready.size() < desired
             || ready.stream().anyMatch(pod -> draining.contains(pod.node())));
   }
 

@@ -3,6 +3,7 @@ package dev.mainstay.cluster.nodes.drain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
 import dev.mainstay.bundle.Bundle;
 import dev.mainstay.cluster.facts.Stage;
@@ -24,6 +25,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -166,6 +169,44 @@ final class DrainNodeTest {
         W1, LONG, reports::add, () -> drains.beforeRemoval(W2, Duration.ZERO, reports::add));
     assertThat(calls())
         .isEqualTo("replicas drain replicas replicas replicas drain replicas undrain replicas");
+  }
+
+  @Test
+  void aRemovalDoesNotTimeOutWhileAnotherOneEvictsAnInstance() throws Exception {
+    workload = DATABASE;
+    observes("ready w1, ready w2");
+    FutureTask<Boolean> second =
+        new FutureTask<>(() -> {
+          drains.beforeRemoval(W2, Duration.ZERO, _ -> {});
+          return true;
+        });
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    hosts.answer(
+        "nodes/drain/drain",
+        _ -> {
+          if (isFirst.getAndSet(false)) {
+            Thread.ofVirtual().start(second);
+            await().until(() -> second.isDone() || hosts.ran.size() > 50);
+            assertThat(second).isNotDone();
+          }
+          return new Output(0, "", "");
+        });
+    drains.beforeRemoval(W1, LONG, reports::add);
+    assertThat(second.get()).isTrue();
+  }
+
+  @Test
+  void aDrainWaitsForAnInstanceThatAnEarlierRunHasEvictedAndThenForItsOwn() {
+    workload = DATABASE;
+    observes("ready w1, changing w2", "ready w1, ready w2", "ready w2");
+    hosts.answer(
+        "nodes/drain/drain",
+        _ -> {
+          assertThat(calls()).isEqualTo("replicas replicas drain");
+          return new Output(0, "", "");
+        });
+    assertThatThrownBy(() -> drains.whileDrained(W1, Duration.ofSeconds(1), reports::add, () -> {}))
+        .hasMessageContainingAll("fewer ready pods", DATABASE);
   }
 
   @Test
