@@ -68,9 +68,8 @@ else
 fi
 if [ "$2" = worker ]; then
   # If its certificate was late, the kubelet has asked for its pods without one. It would retry only after up to ten seconds.
-  configured=$(stat -c %Y /var/lib/kubelet/config.yaml)
-  certified=$(stat -L -c %Y /var/lib/kubelet/pki/kubelet-client-current.pem) || certified=$configured
-  if [ $((certified - configured)) -gt 1 ]; then
+  if configured=$(stat -c %Y /var/lib/kubelet/config.yaml) && certified=$(stat -L -c %Y /var/lib/kubelet/pki/kubelet-client-current.pem) &&
+    [ $((certified - configured)) -gt 1 ]; then
     systemctl restart kubelet.service
   fi
   # kubeadm does not wait for the Node, which the next steps change.
