@@ -30,7 +30,7 @@ final class ManyWorkersE2E {
     CLUSTER.playground.up(PreparedHost.SPEC.withWorkers(1), PlaygroundProgress.SILENT);
     CLUSTER.applyTwice();
     for (String master : List.of("m1", "m2", "m3")) {
-      CpuShares.favor("many", master);
+      CpuShares.set("many", master, 1000);
     }
   }
 

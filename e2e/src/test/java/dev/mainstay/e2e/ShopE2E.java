@@ -49,7 +49,7 @@ final class ShopE2E {
     DefaultBundle.of(OLD_PATCH);
     shop = new Shop(scratch);
     cluster = shop.cluster;
-    shares = CpuShares.favorNodes("shop", shop.file("hosts"));
+    shares = CpuShares.byRole("shop", shop.file("hosts"));
   }
 
   @AfterAll
