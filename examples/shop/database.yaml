@@ -14,8 +14,8 @@ spec:
     synchronous: {method: any, number: 1}
     # After a failover, commits wait until a standby has connected to the new primary.
     parameters: {wal_retrieve_retry_interval: 1s}
-  # A standby is promoted after this lease has expired. A primary that cannot renew it for 7 s stops.
-  primaryLease: {leaseDurationSeconds: 10, renewDeadlineSeconds: 7, retryPeriodSeconds: 1}
+  # A standby is promoted after this lease has expired. A primary that cannot renew it for 5 s stops.
+  primaryLease: {leaseDurationSeconds: 8, renewDeadlineSeconds: 5, retryPeriodSeconds: 1}
   # By default, a shutdown waits three minutes for the shop to disconnect.
   smartShutdownTimeout: 1
   # The operator copies these annotations to the claims.
