@@ -30,7 +30,21 @@ final class ManyWorkersE2E {
     CLUSTER.playground.up(PreparedHost.SPEC.withWorkers(1), PlaygroundProgress.SILENT);
     CLUSTER.applyTwice();
     for (String master : List.of("m1", "m2", "m3")) {
-      CpuShares.set("many", master, 1000);
+      favor(master);
+    }
+  }
+
+  /**
+   * Gives a host ten times the CPU share of the others. Real masters have processors of their own.
+   * With equal shares, each would get about a tenth of a core here and fail its health checks.
+   */
+  private static void favor(String host) throws IOException {
+    String cgroup = "mainstay-many-" + host;
+    Path weight = Path.of("/sys/fs/cgroup", cgroup, "cpu.weight");
+    if (Files.exists(weight)) {
+      Files.writeString(weight, "1000");
+    } else {
+      Files.writeString(Path.of("/sys/fs/cgroup/cpu", cgroup, "cpu.shares"), "10240");
     }
   }
 

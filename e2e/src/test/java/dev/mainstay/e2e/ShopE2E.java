@@ -17,7 +17,6 @@ import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,14 +41,12 @@ final class ShopE2E {
   private Shop shop;
   private Cluster cluster;
   private Customer customer;
-  private ExecutorService shares;
 
   @BeforeAll
   void prepare(@TempDir Path scratch) throws IOException {
     DefaultBundle.of(OLD_PATCH);
     shop = new Shop(scratch);
     cluster = shop.cluster;
-    shares = CpuShares.byRole("shop", shop.file("hosts"));
   }
 
   @AfterAll
@@ -57,7 +54,6 @@ final class ShopE2E {
     if (customer != null) {
       customer.close();
     }
-    shares.close();
     shop.close();
   }
 
