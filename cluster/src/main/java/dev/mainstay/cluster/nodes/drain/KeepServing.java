@@ -34,8 +34,10 @@ import java.util.stream.Collectors;
  * </pre>
  *
  * <p>Each wait has a timeout. It does not run while a node that had pods of the workload is
- * temporarily drained, because that node may be the only place for them. An admitted drain waits
- * for no other drain until it is released, so there is no deadlock.
+ * temporarily drained, because that node may be the only place for them. In step 1, it also does
+ * not run until other drains of the same database {@linkplain #finish finish}. Step 3 must not have
+ * that rule, or two removals would wait for each other. An admitted drain waits for no other drain
+ * until it is released, so there is no deadlock.
  */
 final class KeepServing {
   /** The scheduler retries an unschedulable pod within 10 s of a change. */
