@@ -108,6 +108,23 @@ public final class DrainNode {
       throws InterruptedException {
     KeepServing.Drain drain =
         new KeepServing.Drain(spec.kubernetesName(node).value(), true, timeout);
+    finishing(drain, () -> drainAndReturn(node, drain, progress, work));
+  }
+
+  /** Other drains learn of a failure before they stop waiting for this one. */
+  private void finishing(KeepServing.Drain drain, Work steps) throws InterruptedException {
+    try {
+      steps.run();
+    } catch (Failure failed) {
+      workloads.recordFailure();
+      throw failed;
+    } finally {
+      workloads.finish(drain);
+    }
+  }
+
+  private void drainAndReturn(NodeSpec node, KeepServing.Drain drain, Progress progress, Work work)
+      throws InterruptedException {
     Map<String, Integer> readyBefore;
     boolean staysCordoned;
     try {
@@ -115,7 +132,7 @@ public final class DrainNode {
         readyBefore = admit(node, drain, progress);
         evictAll(
             node,
-            timeout,
+            drain.timeout(),
             remedy -> "The node was not changed and is schedulable again. " + remedy,
             progress);
         work.run();
@@ -157,21 +174,21 @@ public final class DrainNode {
       throws InterruptedException {
     KeepServing.Drain drain =
         new KeepServing.Drain(spec.kubernetesName(node).value(), false, timeout);
-    try {
-      Map<String, Integer> readyBefore = admit(node, drain, progress);
-      evictAll(
-          node,
-          timeout,
-          remedy ->
-              Message.of(
-                  "The node is cordoned and still in the cluster. %s To keep the node, add it back"
-                      + " to the cluster file and run %s, which uncordons it.",
-                  remedy, mainstay("apply")),
-          progress);
-      warnOfMissingPods(workloads.awaitRecovery(drain, readyBefore, true, progress), progress);
-    } finally {
-      workloads.finish(drain);
-    }
+    finishing(
+        drain,
+        () -> {
+          Map<String, Integer> readyBefore = admit(node, drain, progress);
+          evictAll(
+              node,
+              timeout,
+              remedy ->
+                  Message.of(
+                      "The node is cordoned and still in the cluster. %s To keep the node, add it"
+                          + " back to the cluster file and run %s, which uncordons it.",
+                      remedy, mainstay("apply")),
+              progress);
+          warnOfMissingPods(workloads.awaitRecovery(drain, readyBefore, true, progress), progress);
+        });
   }
 
   /**
@@ -201,6 +218,7 @@ public final class DrainNode {
                 + " same command again. To wait longer, pass `--drain-timeout`.");
       }
     } catch (Failure failed) {
+      workloads.recordFailure();
       workloads.release(drain);
       try {
         undrain(node);

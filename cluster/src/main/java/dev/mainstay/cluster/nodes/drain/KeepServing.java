@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  *    if this run is the reason why the other pods are not ready. A database loses the instances of
  *    only one node at a time.
  * 2. The caller drains the node, and releases it if it returns to service.
- * 3. Wait until each workload has as many ready pods as before.
+ * 3. Wait until each workload has as many ready pods as before. The caller then finishes the drain.
  * </pre>
  *
  * <p>Each wait has a timeout. It does not run while a node that had pods of the workload is
@@ -59,13 +59,13 @@ final class KeepServing {
   /** The admitted drains, each with the workloads that had a ready pod on its node. */
   private final Map<Drain, Set<String>> admitted = new ConcurrentHashMap<>();
 
-  /** The drains that have ended, although their nodes do not return to service. */
-  private final Set<Drain> finished = ConcurrentHashMap.newKeySet();
+  /** The admitted drains that have not finished, each with the databases on its node. */
+  private final Map<Drain, Set<String>> unfinished = new ConcurrentHashMap<>();
 
-  /** How many pods of each workload were ready before this run evicted any of them. */
-  private final Map<String, Integer> readyAtFirst = new ConcurrentHashMap<>();
+  /** The most ready pods that each workload has had before a drain of this run. */
+  private final Map<String, Integer> mostReady = new ConcurrentHashMap<>();
 
-  /** Whether the work on a drained node has failed, so that its pods may not return. */
+  /** Whether a drain or the work on its node has failed, so that its pods may not return. */
   private volatile boolean hasFailed;
 
   private final ReentrantLock observing = new ReentrantLock();
@@ -88,80 +88,96 @@ final class KeepServing {
    * @throws Failure.Failed if pods that this run has evicted do not become ready again
    */
   Map<String, Integer> admit(Drain drain, Progress progress) throws InterruptedException {
-    Map<String, Integer> readyBefore = new HashMap<>();
-    Set<String> handled = new HashSet<>();
-    Countdown countdown = new Countdown(drain.timeout());
+    Admission admission = new Admission(drain);
     return await(
         progress,
         () -> {
-          List<Replicas> atRisk = admitOrEvictAhead(drain, readyBefore, handled);
-          return atRisk.isEmpty()
-                  || admitAfterTimeout(drain, atRisk, readyBefore.keySet(), countdown, progress)
-              ? Wait.done(readyBefore)
+          List<Replicas> atRisk = admitOrEvictAhead(admission);
+          return atRisk.isEmpty() || admitAfterTimeout(admission, atRisk, progress)
+              ? Wait.done(admission.readyBefore)
               : Wait.pending(names(atRisk));
         });
   }
 
-  /** The timeout does not run while another drain is at work on one of the databases. */
+  /** Mutable: a drain that waits to be admitted. */
+  private final class Admission {
+    final Drain drain;
+    final Countdown countdown;
+    final Map<String, Integer> readyBefore = new HashMap<>();
+
+    /** The databases with an instance on its node, even if that is not ready. */
+    final Set<String> databases = new HashSet<>();
+
+    /** The workloads for which it has already evicted ahead. */
+    final Set<String> handled = new HashSet<>();
+
+    Admission(Drain drain) {
+      this.drain = drain;
+      this.countdown = new Countdown(drain.timeout());
+    }
+
+    boolean sharesDatabaseWithUnfinishedDrain() {
+      return unfinished.values().stream().flatMap(Set::stream).anyMatch(databases::contains);
+    }
+
+    void grant() {
+      admitted.put(drain, Set.copyOf(readyBefore.keySet()));
+      unfinished.put(drain, Set.copyOf(databases));
+    }
+  }
+
   private synchronized boolean admitAfterTimeout(
-      Drain drain,
-      List<Replicas> atRisk,
-      Set<String> workloads,
-      Countdown countdown,
-      Progress progress) {
-    if (atRisk.stream().filter(Replicas::isDatabase).anyMatch(this::hasUnfinishedDrain)) {
-      countdown.restart();
+      Admission admission, List<Replicas> atRisk, Progress progress) {
+    if (admission.sharesDatabaseWithUnfinishedDrain()) {
+      admission.countdown.restart();
       return false;
     }
-    if (!countdown.isOver(atRisk, true)) {
+    if (!admission.countdown.isOver(atRisk, true)) {
       return false;
     }
     List<Replicas> stuck =
         atRisk.stream()
-            .filter(one -> !one.isSettled() && one.hasFewerReadyThan(readyAtFirst))
+            .filter(one -> hasFailed || (!one.isSettled() && one.hasFewerReadyThan(mostReady)))
             .toList();
     if (!stuck.isEmpty()) {
-      throw refusal(drain, stuck);
+      throw refusal(admission.drain, stuck);
     }
     progress.warn("these workloads have too few ready pods on other nodes: " + names(atRisk));
-    admitted.put(drain, Set.copyOf(workloads));
+    admission.grant();
     return true;
   }
 
-  private boolean hasUnfinishedDrain(Replicas one) {
-    return admitted.entrySet().stream()
-        .anyMatch(entry ->
-            !finished.contains(entry.getKey()) && entry.getValue().contains(one.workload()));
-  }
-
-  /**
-   * Returns the workloads for which only waiting helps; empty if the drain is admitted. Adds to
-   * {@code readyBefore}, and to the workloads that are {@code handled} by an eviction.
-   */
-  private List<Replicas> admitOrEvictAhead(
-      Drain drain, Map<String, Integer> readyBefore, Set<String> handled)
-      throws InterruptedException {
+  /** Returns the workloads for which only waiting helps; empty if the drain is admitted. */
+  private List<Replicas> admitOrEvictAhead(Admission admission) throws InterruptedException {
+    String node = admission.drain.node();
     while (true) {
+      List<Replicas> all = observe();
+      all.stream()
+          .filter(one -> one.isDatabase() && one.hasPodOn(node))
+          .forEach(one -> admission.databases.add(one.workload()));
       List<Replicas> affected =
-          observe().stream()
+          all.stream()
               .filter(one -> one.isReplicated() || one.isDatabase())
-              .filter(one -> !one.readyOn(drain.node()).isEmpty())
+              .filter(one -> !one.readyOn(node).isEmpty())
               .toList();
-      affected.forEach(one -> readyBefore.merge(one.workload(), one.ready().size(), Math::max));
-      readyBefore.forEach(readyAtFirst::putIfAbsent);
-      List<Replicas> atRisk = tryAdmit(drain, affected, readyBefore.keySet());
+      for (Replicas one : affected) {
+        admission.readyBefore.merge(one.workload(), one.ready().size(), Math::max);
+        mostReady.merge(one.workload(), one.ready().size(), Math::max);
+      }
+      List<Replicas> atRisk = tryAdmit(admission, affected);
       if (hasFailed && !atRisk.isEmpty()) {
-        throw refusal(drain, atRisk);
+        throw refusal(admission.drain, atRisk);
       }
       List<Replicas> fresh =
           atRisk.stream()
-              .filter(one -> one.isReplicated() && !handled.contains(one.workload()))
+              .filter(one -> one.isReplicated() && !admission.handled.contains(one.workload()))
               .toList();
-      if (fresh.isEmpty()) {
+      // The other drain may need a switchover to this node, which a cordon would prevent.
+      if (fresh.isEmpty() || admission.sharesDatabaseWithUnfinishedDrain()) {
         return atRisk;
       }
-      evictAhead(drain.node(), fresh);
-      fresh.forEach(one -> handled.add(one.workload()));
+      evictAhead(node, fresh);
+      fresh.forEach(one -> admission.handled.add(one.workload()));
     }
   }
 
@@ -175,16 +191,15 @@ final class KeepServing {
   }
 
   /** Returns the workloads that keep the drain waiting. Two drains cannot rely on each other. */
-  private synchronized List<Replicas> tryAdmit(
-      Drain drain, List<Replicas> affected, Set<String> workloads) {
+  private synchronized List<Replicas> tryAdmit(Admission admission, List<Replicas> affected) {
+    String node = admission.drain.node();
     Set<String> draining = admitted.keySet().stream().map(Drain::node).collect(Collectors.toSet());
     List<Replicas> atRisk =
         affected.stream()
-            .filter(
-                one -> one.dependsOn(drain.node(), draining) || one.isDisruptedDatabase(draining))
+            .filter(one -> one.dependsOn(node, draining) || one.isDisruptedDatabase(draining))
             .toList();
     if (atRisk.isEmpty()) {
-      admitted.put(drain, Set.copyOf(workloads));
+      admission.grant();
     }
     return atRisk;
   }
@@ -214,9 +229,9 @@ final class KeepServing {
     admitted.remove(drain);
   }
 
-  /** No other drain waits for {@code drain} any longer. The pods on its node still do not count. */
+  /** Ends the wait of other drains for {@code drain}. Its pods count only after a release. */
   void finish(Drain drain) {
-    finished.add(drain);
+    unfinished.remove(drain);
   }
 
   /**

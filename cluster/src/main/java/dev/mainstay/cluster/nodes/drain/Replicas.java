@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The pods of one controller, except for a DaemonSet.
@@ -13,10 +14,12 @@ import java.util.TreeMap;
  * @param workload {@code NAMESPACE/KIND/NAME}
  * @param desired for a controller without a count, such as a Job, its number of pods
  * @param ready without the pods on nodes that are not Ready
+ * @param changing the pods that start or terminate
  * @param isSettled whether waiting changes nothing: no pod is about to be created, to start or to
  *     exit. The missing pods are unschedulable, or on nodes that are not Ready
  */
-record Replicas(String workload, int desired, List<Pod> ready, boolean isSettled) {
+record Replicas(
+    String workload, int desired, List<Pod> ready, List<Pod> changing, boolean isSettled) {
   /**
    * One replica.
    *
@@ -53,6 +56,7 @@ record Replicas(String workload, int desired, List<Pod> ready, boolean isSettled
               workload,
               desired,
               reported.stream().filter(pod -> !down.contains(pod.node())).toList(),
+              unready,
               isComplete && unready.stream().allMatch(pod -> down.contains(pod.node()))));
     }
     return all;
@@ -96,6 +100,11 @@ record Replicas(String workload, int desired, List<Pod> ready, boolean isSettled
   /** {@code earlier} has the number of ready pods by workload. Scaling down is no loss. */
   boolean hasFewerReadyThan(Map<String, Integer> earlier) {
     return ready.size() < Math.min(desired, earlier.getOrDefault(workload, 0));
+  }
+
+  boolean hasPodOn(String node) {
+    return Stream.concat(ready.stream(), changing.stream())
+        .anyMatch(pod -> pod.node().equals(node));
   }
 
   /** The names of the ready pods on {@code node}. */

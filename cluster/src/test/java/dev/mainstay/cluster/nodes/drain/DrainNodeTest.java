@@ -49,6 +49,7 @@ final class DrainNodeTest {
   private final FakeHosts hosts = new FakeHosts();
   private final List<String> reports = new ArrayList<>();
   private final DrainNode drains;
+  private final FutureTask<Boolean> second = new FutureTask<>(this::removeSecondNode);
   private String workload = "a/ReplicaSet/web";
   private Consumer<NodeSpec> guard = _ -> {};
 
@@ -171,28 +172,98 @@ final class DrainNodeTest {
         .isEqualTo("replicas drain replicas replicas replicas drain replicas undrain replicas");
   }
 
-  @Test
-  void aRemovalDoesNotTimeOutWhileAnotherOneEvictsAnInstance() throws Exception {
-    workload = DATABASE;
-    observes("ready w1, ready w2");
-    FutureTask<Boolean> second =
-        new FutureTask<>(() -> {
-          drains.beforeRemoval(W2, Duration.ZERO, _ -> {});
-          return true;
-        });
+  private boolean removeSecondNode() throws InterruptedException {
+    drains.beforeRemoval(W2, Duration.ZERO, _ -> {});
+    return true;
+  }
+
+  /** Starts the removal of w2, and asserts that it waits although its timeout is zero. */
+  private void secondRemovalWaits() {
+    int before = hosts.ran.size();
+    Thread.ofVirtual().start(second);
+    await().until(() -> second.isDone() || hosts.ran.size() > before + 50);
+    assertThat(second).isNotDone();
+  }
+
+  private void duringFirstEviction(Runnable check) {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     hosts.answer(
         "nodes/drain/drain",
         _ -> {
           if (isFirst.getAndSet(false)) {
-            Thread.ofVirtual().start(second);
-            await().until(() -> second.isDone() || hosts.ran.size() > 50);
-            assertThat(second).isNotDone();
+            check.run();
           }
           return new Output(0, "", "");
         });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ready", "changing"})
+  void aRemovalDoesNotTimeOutWhileAnotherOneEvictsAnInstance(String state) throws Exception {
+    workload = DATABASE;
+    observes(state + " w1, ready w2");
+    duringFirstEviction(this::secondRemovalWaits);
     drains.beforeRemoval(W1, LONG, reports::add);
     assertThat(second.get()).isTrue();
+  }
+
+  @Test
+  void aDrainThatWaitsForADatabaseLeavesItsNodeSchedulable() throws Exception {
+    String pods =
+        """
+        desired @ 2
+        ready @ w1.demo.internal a/one
+        ready @ w2.demo.internal a/two
+        """;
+    hosts.answer(
+        "nodes/drain/replicas",
+        new Output(0, pods.replace("@", DATABASE) + pods.replace("@", workload), ""));
+    duringFirstEviction(() -> {
+      secondRemovalWaits();
+      assertThat(calls()).doesNotContain("evict");
+    });
+    drains.beforeRemoval(W1, LONG, reports::add);
+    assertThat(second.get()).isTrue();
+  }
+
+  @Test
+  void anInstanceThatDoesNotReturnToItsNodeKeepsTheNextOneRunning() {
+    workload = DATABASE;
+    observes("ready w1, ready w2");
+    duringFirstEviction(() -> observes("unschedulable -, ready w2"));
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    assertThatThrownBy(() ->
+            drains.whileDrained(
+                W1,
+                Duration.ofSeconds(1),
+                report -> {
+                  if (report.contains("waiting for the pods") && isFirst.getAndSet(false)) {
+                    secondRemovalWaits();
+                  }
+                },
+                () -> {}))
+        .hasMessageContaining("fewer ready pods");
+    assertThatThrownBy(second::get).hasMessageContaining("w2.demo.internal was not drained");
+  }
+
+  @Test
+  void aFailedRemovalKeepsTheNextInstanceRunning() {
+    workload = DATABASE;
+    observes("ready w1, ready w2", "unschedulable -, ready w2");
+    hosts.answer("nodes/drain/drain", new Output(76, "", "a/other is blocked"));
+    assertThatThrownBy(() -> drains.beforeRemoval(W1, Duration.ZERO, reports::add))
+        .hasMessageContaining("timed out");
+    assertThatThrownBy(() -> drains.beforeRemoval(W2, Duration.ZERO, reports::add))
+        .hasMessageContaining("w2.demo.internal was not drained");
+  }
+
+  @Test
+  void anInstanceThatBecameReadyDuringTheRunMustReturnToo() throws InterruptedException {
+    workload = DATABASE;
+    observes("ready w1, changing w2", "ready w1, ready w2", "changing w3, ready w2");
+    drains.beforeRemoval(W1, Duration.ofSeconds(1), reports::add);
+    assertThatThrownBy(() -> drains.beforeRemoval(W2, Duration.ZERO, reports::add))
+        .hasMessageContaining("w2.demo.internal was not drained");
   }
 
   @Test
