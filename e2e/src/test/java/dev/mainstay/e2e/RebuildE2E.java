@@ -3,6 +3,7 @@ package dev.mainstay.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.mainstay.cluster.remote.Scripts;
 import dev.mainstay.model.NodeName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,6 +65,11 @@ final class RebuildE2E {
     fingerprint = files.fingerprint();
     shop.awaitRedundancy(Duration.ofMinutes(6));
     assertThat(shop.operatorNode()).startsWith("m");
+    assertThat(cluster.on("m1", Scripts.script("nodes/drain/replicas")).lines())
+        .as("what a drain knows about the database")
+        .contains("desired shop/Cluster/db 3")
+        .filteredOn(line -> line.startsWith("ready shop/Cluster/db "))
+        .hasSize(3);
     order();
     cluster.on("m1", "/etc/mainstay/etcd-backup.sh");
 
