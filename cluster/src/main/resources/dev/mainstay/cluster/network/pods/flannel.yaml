@@ -78,6 +78,8 @@ spec:
         - flanneld
         - --ip-masq
         - --kube-subnet-mgr
+        # as often as kube-proxy checks its own rules; each check runs iptables about 20 times
+        - --iptables-resync=30
         - --iface=$(HOST_IP)@ADDRESS@
         resources:
           requests: {cpu: 50m, memory: 50Mi}
