@@ -202,11 +202,16 @@ public final class DrainNode {
       throws InterruptedException {
     KeepServing.Drain drain =
         new KeepServing.Drain(spec.kubernetesName(node).value(), false, timeout);
+    finishing(drain, () -> drainOrRevert(node, drain, progress));
+  }
+
+  private void drainOrRevert(NodeSpec node, KeepServing.Drain drain, Progress progress)
+      throws InterruptedException {
     ExpectedPods pods = new ExpectedPods(remote, controlPlane, spec.kubernetesName(node));
     Map<String, Integer> expected = pods.record(workloads.observe());
     try {
       admit(node, drain, progress);
-      evictAll(node, timeout, remedy -> KEPT + remedy, progress);
+      evictAll(node, drain.timeout(), remedy -> KEPT + remedy, progress);
       List<Replicas> missing = workloads.awaitRecovery(drain, expected, true, progress);
       if (!missing.isEmpty()) {
         throw new Failure.Failed(
@@ -230,8 +235,6 @@ public final class DrainNode {
         failed.addSuppressed(alsoFailed);
       }
       throw failed;
-    } finally {
-      workloads.finish(drain);
     }
   }
 

@@ -135,6 +135,7 @@ final class KeepServing {
     if (!admission.countdown.isOver(atRisk, true)) {
       return false;
     }
+    // Another drain can have failed since this one found the workloads at risk.
     List<Replicas> stuck =
         atRisk.stream()
             .filter(one -> hasFailed || (!one.isSettled() && one.hasFewerReadyThan(mostReady)))
