@@ -198,6 +198,27 @@ final class NodeScriptsIT extends ScriptSandbox {
   }
 
   @Test
+  void aJoinReadsTheConfigurationAgainIfTheResponseIsCutOff() throws Exception {
+    String failsUntil =
+        """
+        cat > /usr/local/bin/kubeadm <<'EOF'
+        #!/bin/bash
+        echo >> /run/attempts
+        [ "$(wc -l < /run/attempts)" -lt %d ] || exit 0
+        echo 'error: error execution phase check-etcd: unable to fetch the kubeadm-config ConfigMap: unexpected error when reading response body. Please retry. Original error: unexpected EOF'
+        echo 'To see the stack trace of this error execute with --v=5 or higher'
+        exit 1
+        EOF
+        %s; echo "exit $?"; wc -l < /run/attempts
+        """;
+    String join = fed("nodes/join/join", "", "master");
+    assertThat(afterPhases(failsUntil.formatted(3, join)).out()).isEqualTo("exit 0\n3\n");
+    Result hopeless = afterPhases(failsUntil.formatted(4, join));
+    assertThat(hopeless.out()).isEqualTo("exit 1\n3\n");
+    assertThat(hopeless.err()).containsOnlyOnce("unexpected EOF");
+  }
+
+  @Test
   void restartsTheKubeletOfAJoiningMasterOnceItsApiserverServes() throws Exception {
     String kubeadm =
         """
