@@ -84,6 +84,7 @@ nav:
           - docs/tasks/failover.md
           - docs/tasks/fencing.md
           - docs/tasks/autopilot.md
+          - docs/tasks/alerts.md
           - docs/tasks/drills.md
       - Use the console:
           - docs/tasks/server.md

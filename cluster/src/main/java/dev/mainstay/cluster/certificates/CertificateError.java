@@ -20,5 +20,10 @@ public enum CertificateError implements ErrorCode {
   RENEWAL_QUORUM_AT_RISK,
 
   SERVING_CERTIFICATE_MISSING,
-  SERVING_REQUEST_SUSPICIOUS
+  SERVING_REQUEST_SUSPICIOUS;
+
+  /** Whether {@code id} is the code of a certificate that is due for renewal. */
+  public static boolean isDue(String id) {
+    return id.equals(CERTIFICATE_EXPIRING.id()) || id.equals(CERTIFICATE_EXPIRED.id());
+  }
 }

@@ -130,7 +130,8 @@ public record LogbookStore(RemoteScripts remote) {
                         mainstay("apply"))));
   }
 
-  static <T> Optional<T> parse(String json, Class<T> type) {
+  /** Reads one of autopilot's documents; empty if it is damaged. */
+  public static <T> Optional<T> parse(String json, Class<T> type) {
     try {
       return Optional.ofNullable(
           JsonMapper.shared()

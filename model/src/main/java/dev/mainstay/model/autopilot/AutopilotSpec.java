@@ -1,15 +1,28 @@
 package dev.mainstay.model.autopilot;
 
 import dev.mainstay.model.Cidr;
+import dev.mainstay.model.SecretSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** What autopilot may do. An empty part is off. */
 public record AutopilotSpec(
-    Optional<Addresses> addresses, Optional<Replace> replace, Optional<Maintenance> maintenance) {
+    Optional<Addresses> addresses,
+    Optional<Replace> replace,
+    Optional<Maintenance> maintenance,
+    Alerts alerts) {
   public static final AutopilotSpec OFF =
-      new AutopilotSpec(Optional.empty(), Optional.empty(), Optional.empty());
+      new AutopilotSpec(Optional.empty(), Optional.empty(), Optional.empty(), Alerts.NONE);
+
+  /** Where autopilot calls for help. Each secret is a URL. */
+  public record Alerts(Optional<SecretSource> webhook, Optional<SecretSource> heartbeat) {
+    public static final Alerts NONE = new Alerts(Optional.empty(), Optional.empty());
+
+    public boolean isOff() {
+      return equals(NONE);
+    }
+  }
 
   /** Following nodes to new addresses. Without ranges, only names are resolved again. */
   public record Addresses(List<Cidr> search) {

@@ -105,6 +105,22 @@ public final class AutopilotKeys {
                       + ", osUpdates: true, drainTimeout: 15m}")
               .storedAs(maintenance -> GoDuration.text(maintenance.drainTimeout())));
 
+  private static final List<Key<AutopilotSpec.Alerts>> ALERTS =
+      List.of(
+          key(
+                  "webhook",
+                  DeliveryKeys.SECRET,
+                  "The URL to which autopilot posts each new problem and its end. Specify it"
+                      + " directly, or use `{env: NAME}` or `{file: PATH}`.")
+              .storedAs(alerts -> alerts.webhook().map(url -> StoredFiles.secret("webhook", url))),
+          key(
+                  "heartbeat",
+                  DeliveryKeys.SECRET,
+                  "The URL that autopilot requests every minute while the cluster is healthy."
+                      + " Specify it like `webhook`.")
+              .storedAs(
+                  alerts -> alerts.heartbeat().map(url -> StoredFiles.secret("heartbeat", url))));
+
   private static final List<Key<AutopilotSpec>> KEYS =
       List.of(
           section(
@@ -119,7 +135,14 @@ public final class AutopilotKeys {
                   "autopilot:\n  maintenance: {window: "
                       + WINDOW
                       + ", osUpdates: true, kubernetes: patch}")
-              .containing(AutopilotSpec::maintenance, MAINTENANCE));
+              .containing(AutopilotSpec::maintenance, MAINTENANCE),
+          section("alerts", "[Call for help](../tasks/alerts.md) when the cluster has a problem.")
+              .example(
+                  "autopilot:\n"
+                      + "  alerts: {webhook: {env: ALERT_URL}, heartbeat: {env: HEARTBEAT_URL}}")
+              .containing(
+                  autopilot -> Optional.of(autopilot.alerts()).filter(alerts -> !alerts.isOff()),
+                  ALERTS));
 
   public static final FeatureKey<AutopilotSpec> AUTOPILOT =
       key(
@@ -129,19 +152,24 @@ public final class AutopilotKeys {
                   + " off.")
           .example("autopilot:\n  addresses: {search: [192.0.2.0/24]}")
           .onChange("Autopilot uses the new value after `mainstay apply`.")
-          .readAs(AutopilotSpec.OFF, AutopilotKeys::read, autopilot -> Key.write(KEYS, autopilot));
+          .readWithFiles(
+              AutopilotSpec.OFF, AutopilotKeys::read, autopilot -> Key.write(KEYS, autopilot));
 
   private AutopilotKeys() {}
 
-  private static Optional<AutopilotSpec> read(Section top, String name) {
-    Section parts = top.section(name);
+  private static Optional<AutopilotSpec> read(Section top, Fields fields) {
+    Section parts = top.section("autopilot");
+    Section alerts = parts.section("alerts");
     return Optional.of(
         new AutopilotSpec(
             parts.get("addresses").map(_ -> addresses(parts.section("addresses"))),
             parts.get("replace").map(_ -> replace(parts.section("replace"))),
             parts
                 .get("maintenance")
-                .flatMap(mapping -> maintenance(mapping, parts.section("maintenance")))));
+                .flatMap(mapping -> maintenance(mapping, parts.section("maintenance"))),
+            new AutopilotSpec.Alerts(
+                alerts.get("webhook").flatMap(fields::secret),
+                alerts.get("heartbeat").flatMap(fields::secret))));
   }
 
   private static Addresses addresses(Section keys) {

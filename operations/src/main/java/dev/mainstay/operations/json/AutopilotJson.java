@@ -1,14 +1,19 @@
 package dev.mainstay.operations.json;
 
+import dev.mainstay.features.autopilot.alerts.Target;
 import dev.mainstay.features.autopilot.run.Heartbeat;
+import dev.mainstay.model.Problem;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.autopilot.ClusterFileEdits;
 import dev.mainstay.operations.autopilot.Inspection;
 import dev.mainstay.operations.autopilot.Task;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +65,18 @@ public record AutopilotJson(
   public record FileJson(List<ChangeJson> written, List<ChangeJson> manual) {
     public static FileJson of(ClusterFileEdits.Result result) {
       return new FileJson(ChangeJson.of(result.done()), ChangeJson.of(result.manual().keySet()));
+    }
+  }
+
+  /** The targets that have accepted a test alert, and a problem for each of the others. */
+  public record TestJson(List<String> delivered, List<ProblemJson> problems) {
+    public static TestJson of(Map<Target, Optional<String>> failures) {
+      List<String> delivered = new ArrayList<>();
+      List<Problem> problems = new ArrayList<>();
+      failures.forEach((target, failure) ->
+          failure.ifPresentOrElse(
+              why -> problems.add(target.failure(why)), () -> delivered.add(target.word())));
+      return new TestJson(delivered, ProblemJson.of(problems));
     }
   }
 

@@ -141,6 +141,7 @@ final class ScriptsTest {
           "certificates/serving/kubelets",
           "checks/hosts/tunnel-mtu",
           "autopilot/run/read-heartbeat",
+          "autopilot/alerts/roll",
           "autopilot/run/send-heartbeat",
           "network/dns/restart",
           "network/wireguard/check",

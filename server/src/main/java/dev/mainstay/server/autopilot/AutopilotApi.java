@@ -115,7 +115,8 @@ public record AutopilotApi(AutopilotStore store, Workspaces workspaces, AuditLog
         new AutopilotSpec(
             asked.addresses().map(_ -> new AutopilotSpec.Addresses(ranges)),
             asked.replace(),
-            asked.maintenance());
+            asked.maintenance(),
+            asked.alerts());
     return cluster.with(spec.with(AutopilotKeys.AUTOPILOT, allowed));
   }
 }

@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,8 +42,6 @@ public record CheckCluster(
   private static final Duration INTERVAL = Duration.ofMinutes(4);
   private static final Duration CONFIRMATION = Duration.ofSeconds(20);
   private static final Duration REMINDER = Duration.ofDays(1);
-  private static final Set<String> CERTIFICATE_CODES =
-      Set.of(CertificateError.CERTIFICATE_EXPIRING.id(), CertificateError.CERTIFICATE_EXPIRED.id());
 
   @Override
   public Optional<Instant> run(String name) throws InterruptedException {
@@ -212,9 +209,7 @@ public record CheckCluster(
       notifier.send(Event.DEGRADED, name, "Cluster " + name + " is healthy again.", page);
     }
     String due =
-        lines(
-            check.problems().stream()
-                .filter(problem -> CERTIFICATE_CODES.contains(problem.code())));
+        lines(check.problems().stream().filter(problem -> CertificateError.isDue(problem.code())));
     boolean reminds = !due.isEmpty() && before.certificatesAt().plus(REMINDER).isBefore(check.at());
     if (reminds) {
       notifier.send(

@@ -4,6 +4,7 @@ import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.terminal.ExitCode;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
+import dev.mainstay.operations.autopilot.AlertLoop;
 import dev.mainstay.operations.autopilot.AutopilotLoop;
 import dev.mainstay.operations.autopilot.AutopilotOperation;
 import dev.mainstay.operations.autopilot.Inspection;
@@ -21,13 +22,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "autopilot",
     description =
-        "Watch the cluster until stopped. Follow new addresses, replace dead nodes and install"
-            + " updates, as far as the applied configuration allows.",
+        "Watch the cluster until stopped. Follow new addresses, replace dead nodes, install updates"
+            + " and send alerts, as far as the applied configuration allows.",
     subcommands = {
       ControlCommands.Status.class,
       ControlCommands.Pause.class,
       ControlCommands.Resume.class,
-      ControlCommands.UpdateFile.class
+      ControlCommands.UpdateFile.class,
+      ControlCommands.TestAlert.class
     })
 public final class AutopilotCommand extends ClusterCommand {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -106,6 +108,9 @@ public final class AutopilotCommand extends ClusterCommand {
           Runtime.getRuntime().halt(ExitCode.DONE);
         });
     Runtime.getRuntime().addShutdownHook(exit);
+    AlertLoop alerts =
+        new AlertLoop(first, Owner.thisProcess(session().clock()), session().environment());
+    Thread reporter = Thread.ofVirtual().name("alerts").start(() -> report(alerts, view));
     try {
       ManagedCluster cluster = first;
       while (!stop.isRequested()) {
@@ -113,21 +118,33 @@ public final class AutopilotCommand extends ClusterCommand {
         try {
           Inspection inspection = loop.inspect(cluster);
           view.changed(inspection);
+          alerts.inspected(inspection);
           if (inspection.task().isPresent()) {
             view.announce(inspection.task().get());
             loop.run(cluster, inspection.task().get(), view, stop);
           }
         } catch (Failure failure) {
           view.failed(failure);
+          alerts.failed(failure);
         }
         Thread.sleep(
             Collections.max(
                 List.of(SHORTEST_PAUSE, INTERVAL.minusNanos(System.nanoTime() - start))));
         cluster = readAgain(cluster);
+        alerts.use(cluster);
       }
       return ExitCode.DONE;
     } finally {
+      reporter.interrupt();
       Runtime.getRuntime().removeShutdownHook(exit);
+    }
+  }
+
+  private static void report(AlertLoop alerts, AutopilotView view) {
+    try {
+      alerts.run(problem -> view.log(problem.report()));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -150,12 +150,12 @@ final class AutopilotView implements RunObserver {
   private static String summary(Inspection inspection) {
     return switch (inspection.state()) {
       case Inspection.WATCHING -> "Autopilot is enabled.";
-      case "busy" -> "Autopilot or a command is changing the cluster.";
+      case Inspection.BUSY -> "Autopilot or a command is changing the cluster.";
       default -> "Autopilot is " + inspection.state() + ".";
     };
   }
 
-  private void log(CharSequence text) {
+  void log(CharSequence text) {
     terminal.tell(
         Message.of("%s %s", session.clock().instant().truncatedTo(ChronoUnit.SECONDS), text));
   }

@@ -3,15 +3,29 @@ package dev.mainstay.cli.commands.autopilot;
 import dev.mainstay.cli.options.ClusterCommand;
 import dev.mainstay.cli.options.Usage;
 import dev.mainstay.cli.terminal.ExitCode;
+import dev.mainstay.features.autopilot.alerts.Target;
 import dev.mainstay.model.autopilot.ClusterFileEdits;
 import dev.mainstay.operations.UpdateClusterFile;
+import dev.mainstay.operations.autopilot.AlertChannel;
 import dev.mainstay.operations.autopilot.AutopilotControl;
 import dev.mainstay.operations.json.AutopilotJson;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** The subcommands of {@code autopilot}. */
 final class ControlCommands {
   private ControlCommands() {}
+
+  /** Otherwise, {@code autopilot -f other.yaml pause} would pause the wrong cluster. */
+  private static void refuseEarlyOptions(picocli.CommandLine.Model.CommandSpec command) {
+    if (!command.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
+      throw Usage.error(
+          "options must follow `autopilot " + command.name() + "`",
+          "Move them to the end of the command.");
+    }
+  }
 
   abstract static class Control extends ClusterCommand {
 
@@ -19,12 +33,7 @@ final class ControlCommands {
 
     @Override
     public Integer call() throws InterruptedException {
-      // Otherwise, "autopilot -f other.yaml pause" would pause the wrong cluster.
-      if (!commandSpec.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
-        throw Usage.error(
-            "options must follow `autopilot " + commandSpec.name() + "`",
-            "Move them to the end of the command.");
-      }
+      refuseEarlyOptions(commandSpec);
       return run(new AutopilotControl(options.cluster(options.spec())));
     }
 
@@ -68,6 +77,30 @@ final class ControlCommands {
     int run(AutopilotControl control) throws InterruptedException {
       control.resume(session().userAndTime());
       return show(control);
+    }
+  }
+
+  @Command(
+      name = "test-alert",
+      description =
+          "Send a test message to the webhook, and request the heartbeat URL once. Exits with 1 if"
+              + " a request fails.")
+  static final class TestAlert extends ClusterCommand {
+
+    @Override
+    public Integer call() throws InterruptedException {
+      refuseEarlyOptions(commandSpec);
+      Map<Target, Optional<String>> results =
+          AlertChannel.test(options.spec(), session().environment());
+      AutopilotJson.TestJson json = AutopilotJson.TestJson.of(results);
+      if (options.json()) {
+        terminal().showJson(json);
+      } else {
+        json.delivered().forEach(target -> show("The " + target + " has accepted the request."));
+      }
+      results.forEach((target, failure) ->
+          failure.ifPresent(why -> terminal().report(List.of(target.failure(why)))));
+      return json.problems().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
     }
   }
 

@@ -23,6 +23,8 @@ import dev.mainstay.cluster.steps.RunnableAction;
 import dev.mainstay.cluster.steps.StepContext;
 import dev.mainstay.cluster.stored.StoredFeature;
 import dev.mainstay.engine.Apply.Progress;
+import dev.mainstay.features.autopilot.alerts.MasterRoster;
+import dev.mainstay.features.autopilot.alerts.Target;
 import dev.mainstay.features.autopilot.replacement.AppliedSpec;
 import dev.mainstay.features.autopilot.replacement.Evidence;
 import dev.mainstay.features.autopilot.replacement.LiveEvidence;
@@ -212,6 +214,9 @@ public final class AutopilotFeature implements Feature {
       RetiredNodes.query(hosts, cluster, logbook)
           .ifPresent(nodes -> problems.addAll(nodes.problems()));
       problems.addAll(outlooks(hosts, cluster, reading));
+      problems.addAll(
+          new MasterRoster(hosts, reading.masters())
+              .problems(Target.of(cluster.spec().get(AutopilotKeys.AUTOPILOT).alerts())));
       return problems;
     } catch (Failure unknown) {
       return List.of(unknown.asProblem().asWarning());

@@ -18,6 +18,7 @@ import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.ClusterFileText;
 import dev.mainstay.model.provider.Placement;
 import dev.mainstay.model.storage.FileErrors;
@@ -216,7 +217,14 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
           stored.endpoints(),
           stored.nodeNames(),
           Optional.empty(),
-          entries("", ClusterSpec::features));
+          entries("", this::features));
+    }
+
+    /**
+     * No plan needs the URLs of the alerts, so a new one must not keep autopilot from repairing.
+     */
+    private Map<String, Object> features(ClusterSpec spec) {
+      return spec.with(AutopilotKeys.AUTOPILOT, stored.get(AutopilotKeys.AUTOPILOT)).features();
     }
 
     /** Autopilot changes no add-on, so it does not need the files of an edited one. */

@@ -118,7 +118,8 @@ public record LocatedCluster(
     return reading.logbook().sequence() > known.logbook().sequence();
   }
 
-  private static ClusterSpec specOf(Logbook logbook, ClusterSpec file) {
+  /** The applied configuration with the pending changes; {@code file} if there is no logbook. */
+  public static ClusterSpec specOf(Logbook logbook, ClusterSpec file) {
     return logbook.exists() ? new AppliedSpec(logbook, file).toObserve(logbook.pending()) : file;
   }
 

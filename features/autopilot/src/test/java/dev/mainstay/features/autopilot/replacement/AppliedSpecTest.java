@@ -138,6 +138,19 @@ final class AppliedSpecTest {
   }
 
   @Test
+  void anEditOfTheAlertsBlocksNoRepair() throws IOException {
+    String alerts =
+        FILE.replace(
+            "replace: {}",
+            "replace: {}, alerts: {webhook: {env: OLD}, heartbeat: 'https://secret'}");
+    Logbook logbook = Logbook.NONE.storing(AppliedSpec.of(read(alerts)), _ -> true);
+    assertThat(logbook.applied().file()).contains("OLD").doesNotContain("https://secret");
+    ClusterSpec planned =
+        new AppliedSpec(logbook, read(alerts.replace("OLD", "NEW"))).toPlan(List.of());
+    assertThat(AppliedSpec.of(planned)).isEqualTo(logbook.applied());
+  }
+
+  @Test
   void aMasterCannotChooseASecretOfTheControlMachine() throws IOException {
     AppliedSpec applied = new AppliedSpec(after(), read(FILE.replace("env: A", "env: OTHER")));
     assertThatThrownBy(() -> applied.toPlan(List.of())).hasMessageContaining("`failover` differs");

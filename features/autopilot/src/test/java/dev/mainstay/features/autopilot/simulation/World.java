@@ -91,7 +91,8 @@ final class World {
                                 true,
                                 AutopilotSpec.Maintenance.DEFAULT_RELEASE_AGE,
                                 AutopilotSpec.Maintenance.DEFAULT_DRAIN_TIMEOUT))
-                        .filter(_ -> setup.hasMaintenance())));
+                        .filter(_ -> setup.hasMaintenance()),
+                    AutopilotSpec.Alerts.NONE));
     for (NodeSpec node : wired.machines()) {
       String zone = setup.zones() > 0 ? "zone-" + machines.size() % setup.zones() : "";
       machines.put(

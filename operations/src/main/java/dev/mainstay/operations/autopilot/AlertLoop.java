@@ -1,0 +1,164 @@
+package dev.mainstay.operations.autopilot;
+
+import dev.mainstay.bundle.download.Network;
+import dev.mainstay.cluster.logbook.Logbook;
+import dev.mainstay.cluster.logbook.LogbookCache;
+import dev.mainstay.cluster.remote.SingleFlight;
+import dev.mainstay.cluster.status.ClusterStatus;
+import dev.mainstay.cluster.status.ShowStatus;
+import dev.mainstay.engine.Wait;
+import dev.mainstay.features.autopilot.alerts.Findings;
+import dev.mainstay.features.autopilot.alerts.MasterRoster;
+import dev.mainstay.features.autopilot.alerts.Reporter;
+import dev.mainstay.features.autopilot.replacement.AppliedSpec;
+import dev.mainstay.features.autopilot.run.LocatedCluster;
+import dev.mainstay.model.ClusterSpec;
+import dev.mainstay.model.Failure;
+import dev.mainstay.model.GeneralError;
+import dev.mainstay.model.Problem;
+import dev.mainstay.model.file.AutopilotKeys;
+import dev.mainstay.operations.run.ManagedCluster;
+import dev.mainstay.operations.webhooks.WebhookClient;
+import dev.mainstay.ssh.Hosts;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Mutable: sends the alerts of a process that watches one cluster. It has its own thread and
+ * connections, so that it also works during a repair.
+ */
+public final class AlertLoop {
+  private static final Duration HOST_TIMEOUT = Duration.ofSeconds(15);
+
+  private final Map<String, String> environment;
+  private final Reporter reporter;
+  private final SingleFlight<String, Findings> checks = new SingleFlight<>();
+  private volatile ManagedCluster cluster;
+  private volatile Optional<List<Problem>> decisions = Optional.empty();
+  private Optional<WebhookClient> client = Optional.empty();
+  private Optional<Hosts> hosts = Optional.empty();
+  private boolean isChecking;
+
+  public AlertLoop(ManagedCluster cluster, String instance, Map<String, String> environment) {
+    this.cluster = cluster;
+    this.environment = environment;
+    this.reporter = new Reporter(cluster.spec().name().value(), instance, cluster.clock());
+  }
+
+  /** Uses a newer version of the cluster file from now on. */
+  public void use(ManagedCluster current) {
+    cluster = current;
+  }
+
+  /** Also reports what keeps autopilot from acting. It decides nothing during another run. */
+  public void inspected(Inspection inspection) {
+    if (!inspection.state().equals(Inspection.BUSY)) {
+      decisions = Optional.of(inspection.alerts());
+    }
+  }
+
+  /** Also reports a round of autopilot that has failed. */
+  public void failed(Failure failure) {
+    if (!(failure instanceof Failure.Locked)) {
+      List<Problem> problems = new ArrayList<>(decisions.orElse(List.of()));
+      problems.removeIf(problem -> problem.code() == failure.code());
+      problems.add(Autopilot.alert(failure));
+      decisions = Optional.of(List.copyOf(problems));
+    }
+  }
+
+  /** Runs until the thread is interrupted. {@code log} gets each new problem of the delivery. */
+  public void run(Consumer<Problem> log) throws InterruptedException {
+    Set<Problem> logged = new HashSet<>();
+    try {
+      Wait.forever()
+          .every(Reporter.ROUND)
+          .until(() -> {
+            List<Problem> problems = tryRound();
+            logged.retainAll(problems);
+            problems.stream().filter(logged::add).forEach(log);
+            return Wait.pending("");
+          });
+    } finally {
+      disconnect();
+    }
+  }
+
+  private List<Problem> tryRound() throws InterruptedException {
+    try {
+      return round(cluster);
+    } catch (Failure failure) {
+      return List.of(Autopilot.alert(failure));
+    } catch (RuntimeException fault) {
+      // This round has not announced the instance, so another one takes over if the fault lasts.
+      return List.of(
+          Problem.warning(
+              GeneralError.INTERNAL_ERROR,
+              "autopilot.alerts",
+              "this instance cannot send alerts: " + fault,
+              "It tries again in its next round. Report this as a bug."));
+    }
+  }
+
+  private List<Problem> round(ManagedCluster current) throws InterruptedException {
+    if (current.spec().get(AutopilotKeys.AUTOPILOT).alerts().isOff()) {
+      disconnect();
+      return List.of();
+    }
+    client = client.or(() -> Optional.of(new WebhookClient(Network.of(environment))));
+    // An instance without the URLs does not announce itself, so that another one reports.
+    AlertChannel channel = new AlertChannel(current.spec(), environment, client.orElseThrow());
+    hosts = hosts.or(() -> Optional.of(current.connect()));
+    Logbook logbook = new LogbookCache(current.home()).read().logbook();
+    MasterRoster roster =
+        new MasterRoster(
+            hosts.orElseThrow(), LocatedCluster.specOf(logbook, current.spec()).masters());
+    return reporter.round(roster, () -> poll(current), channel);
+  }
+
+  private Optional<Findings> poll(ManagedCluster current) throws InterruptedException {
+    if (!isChecking) {
+      checks.begin("", () -> check(current));
+    }
+    isChecking = false;
+    Optional<Findings> findings = checks.take("", Duration.ofSeconds(3));
+    isChecking = findings.isEmpty();
+    return findings;
+  }
+
+  private Findings check(ManagedCluster current) throws InterruptedException {
+    Instant start = current.clock().instant();
+    Optional<List<Problem>> own = decisions;
+    try (Hosts fresh = current.connect()) {
+      Logbook logbook = new LogbookCache(current.home()).read().logbook();
+      ClusterStatus status =
+          new ShowStatus(fresh, current.clock(), current.servers().warnings())
+              .show(applied(logbook, current.spec()), HOST_TIMEOUT);
+      return Findings.of(start, status, own, logbook.entries());
+    } catch (Failure failure) {
+      return Findings.failed(start, Autopilot.alert(failure));
+    }
+  }
+
+  /** An edit that nobody has applied is no problem of the cluster. */
+  private static ClusterSpec applied(Logbook logbook, ClusterSpec file) {
+    try {
+      return logbook.exists() ? new AppliedSpec(logbook, file).toPlan(logbook.pending()) : file;
+    } catch (Failure.Refused _) {
+      // Autopilot itself reports that the edit has made a local file unavailable.
+      return file;
+    }
+  }
+
+  private void disconnect() {
+    hosts.ifPresent(Hosts::close);
+    hosts = Optional.empty();
+  }
+}
