@@ -151,7 +151,9 @@ public final class AutopilotKeys {
               "What [`mainstay autopilot`](../tasks/autopilot.md) may do. A part that you omit is"
                   + " off.")
           .example("autopilot:\n  addresses: {search: [192.0.2.0/24]}")
-          .onChange("Autopilot uses the new value after `mainstay apply`.")
+          .onChange(
+              "Autopilot uses the new value after `mainstay apply`. An instance takes `alerts` from"
+                  + " its own cluster file immediately.")
           .readWithFiles(
               AutopilotSpec.OFF, AutopilotKeys::read, autopilot -> Key.write(KEYS, autopilot));
 

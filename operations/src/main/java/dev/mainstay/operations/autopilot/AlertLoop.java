@@ -22,13 +22,13 @@ import dev.mainstay.operations.webhooks.WebhookClient;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Mutable: sends the alerts of a process that watches one cluster. It has its own thread and
@@ -41,7 +41,7 @@ public final class AlertLoop {
   private final Reporter reporter;
   private final SingleFlight<String, Findings> checks = new SingleFlight<>();
   private volatile ManagedCluster cluster;
-  private volatile Optional<List<Problem>> decisions = Optional.empty();
+  private volatile Findings.Obstacles obstacles = new Findings.Obstacles(List.of(), false);
   private Optional<WebhookClient> client = Optional.empty();
   private Optional<Hosts> hosts = Optional.empty();
   private boolean isChecking;
@@ -57,20 +57,19 @@ public final class AlertLoop {
     cluster = current;
   }
 
-  /** Also reports what keeps autopilot from acting. It decides nothing during another run. */
+  /** Also reports what keeps autopilot from acting. The status itself has a pause and a halt. */
   public void inspected(Inspection inspection) {
-    if (!inspection.state().equals(Inspection.BUSY)) {
-      decisions = Optional.of(inspection.alerts());
-    }
+    obstacles =
+        inspection.state().equals(Inspection.WATCHING)
+            ? new Findings.Obstacles(
+                inspection.alerts(), inspection.alerts().isEmpty() && inspection.task().isEmpty())
+            : new Findings.Obstacles(List.of(), false);
   }
 
   /** Also reports a round of autopilot that has failed. */
   public void failed(Failure failure) {
     if (!(failure instanceof Failure.Locked)) {
-      List<Problem> problems = new ArrayList<>(decisions.orElse(List.of()));
-      problems.removeIf(problem -> problem.code() == failure.code());
-      problems.add(Autopilot.alert(failure));
-      decisions = Optional.of(List.copyOf(problems));
+      obstacles = new Findings.Obstacles(List.of(Autopilot.alert(failure)), false);
     }
   }
 
@@ -94,17 +93,22 @@ public final class AlertLoop {
   private List<Problem> tryRound() throws InterruptedException {
     try {
       return round(cluster);
-    } catch (Failure failure) {
-      return List.of(Autopilot.alert(failure));
     } catch (RuntimeException fault) {
-      // This round has not announced the instance, so another one takes over if the fault lasts.
-      return List.of(
-          Problem.warning(
-              GeneralError.INTERNAL_ERROR,
-              "autopilot.alerts",
-              "this instance cannot send alerts: " + fault,
-              "It tries again in its next round. Report this as a bug."));
+      return List.of(problem(fault));
     }
+  }
+
+  /** Even a bug must not end the alerts in silence. Its message might have a secret. */
+  private static Problem problem(RuntimeException fault) {
+    return fault instanceof Failure failure
+        ? Autopilot.alert(failure)
+        : Problem.warning(
+            GeneralError.INTERNAL_ERROR,
+            "autopilot.alerts",
+            "a check has failed with %s in %s"
+                .formatted(
+                    fault.getClass().getName(), Stream.of(fault.getStackTrace()).limit(1).toList()),
+            "Autopilot tries again. Report this as a bug.");
   }
 
   private List<Problem> round(ManagedCluster current) throws InterruptedException {
@@ -127,7 +131,8 @@ public final class AlertLoop {
     if (!isChecking) {
       checks.begin("", () -> check(current));
     }
-    isChecking = false;
+
+    isChecking = false; // also if the check has thrown an error
     Optional<Findings> findings = checks.take("", Duration.ofSeconds(3));
     isChecking = findings.isEmpty();
     return findings;
@@ -135,15 +140,15 @@ public final class AlertLoop {
 
   private Findings check(ManagedCluster current) throws InterruptedException {
     Instant start = current.clock().instant();
-    Optional<List<Problem>> own = decisions;
+    Findings.Obstacles own = obstacles;
     try (Hosts fresh = current.connect()) {
       Logbook logbook = new LogbookCache(current.home()).read().logbook();
       ClusterStatus status =
           new ShowStatus(fresh, current.clock(), current.servers().warnings())
               .show(applied(logbook, current.spec()), HOST_TIMEOUT);
       return Findings.of(start, status, own, logbook.entries());
-    } catch (Failure failure) {
-      return Findings.failed(start, Autopilot.alert(failure));
+    } catch (RuntimeException fault) {
+      return Findings.failed(start, problem(fault));
     }
   }
 

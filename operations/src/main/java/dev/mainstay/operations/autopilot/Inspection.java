@@ -34,7 +34,6 @@ public record Inspection(
     List<Entry> history,
     Optional<Heartbeat.Instance> instance) {
   public static final String WATCHING = "watching";
-  public static final String BUSY = "busy";
 
   /** The state of {@code cluster}, without a decision. */
   static Inspection of(LocatedCluster cluster, ClusterSpec file) {
@@ -47,7 +46,7 @@ public record Inspection(
                 ? "paused"
                 : logbook.halt() == Logbook.Halt.ALL
                     ? "stopped"
-                    : reading.isLocked() ? BUSY : WATCHING;
+                    : reading.isLocked() ? "busy" : WATCHING;
     Stream<Optional<Problem>> alerts =
         cluster.isOff()
             ? Stream.of(Optional.of(off()))

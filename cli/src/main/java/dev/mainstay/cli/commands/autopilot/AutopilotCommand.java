@@ -22,8 +22,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "autopilot",
     description =
-        "Watch the cluster until stopped. Follow new addresses, replace dead nodes, install updates"
-            + " and send alerts, as far as the applied configuration allows.",
+        "Watch the cluster until stopped. Follow new addresses, replace dead nodes and install"
+            + " updates, as far as the applied configuration allows. Send alerts to the URLs in the"
+            + " cluster file.",
     subcommands = {
       ControlCommands.Status.class,
       ControlCommands.Pause.class,

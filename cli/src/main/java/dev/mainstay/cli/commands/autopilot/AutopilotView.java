@@ -150,7 +150,7 @@ final class AutopilotView implements RunObserver {
   private static String summary(Inspection inspection) {
     return switch (inspection.state()) {
       case Inspection.WATCHING -> "Autopilot is enabled.";
-      case Inspection.BUSY -> "Autopilot or a command is changing the cluster.";
+      case "busy" -> "Autopilot or a command is changing the cluster.";
       default -> "Autopilot is " + inspection.state() + ".";
     };
   }

@@ -27,7 +27,7 @@ final class Backlog {
   private static final Duration GRACE_DURING_RUN = Duration.ofMinutes(15);
 
   /** This process may have been suspended while another one reported. */
-  private static final Duration STALE = Duration.ofMinutes(3);
+  private static final Duration STALE = Duration.ofMinutes(5);
 
   /** With one more line and a heading, the text stays below the limit of a message. */
   private static final int FULL = 900;
@@ -84,7 +84,7 @@ final class Backlog {
   /** Whether a change waits for another check to confirm it. */
   boolean isUnconfirmed() {
     return latest
-        .filter(findings -> !isDuringRun(findings) || findings.state() == ClusterStatus.State.DOWN)
+        .filter(findings -> !isExplainedByRun(findings))
         .filter(findings ->
             Stream.concat(newSince.values().stream(), goneSince.values().stream())
                 .anyMatch(since -> since.plus(GRACE).isAfter(findings.at())))
@@ -103,8 +103,12 @@ final class Backlog {
   }
 
   private boolean isConfirmed(Alert alert, Findings findings) {
-    boolean isExpected = isDuringRun(findings) && findings.state() != ClusterStatus.State.DOWN;
-    return hasLasted(newSince, alert, isExpected ? GRACE_DURING_RUN : GRACE, findings);
+    return hasLasted(
+        newSince, alert, isExplainedByRun(findings) ? GRACE_DURING_RUN : GRACE, findings);
+  }
+
+  private boolean isExplainedByRun(Findings findings) {
+    return isDuringRun(findings) && Findings.isUp(findings.state());
   }
 
   private static boolean hasLasted(

@@ -3,9 +3,13 @@ package dev.mainstay.features.autopilot.alerts;
 import dev.mainstay.cluster.causes.Causes;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.logbook.Entry;
+import dev.mainstay.cluster.logbook.LogbookError;
 import dev.mainstay.cluster.remote.QueryError;
 import dev.mainstay.cluster.status.ClusterStatus;
+import dev.mainstay.features.servers.ServerError;
+import dev.mainstay.model.ErrorCode;
 import dev.mainstay.model.Problem;
+import dev.mainstay.ssh.SshError;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,6 +27,7 @@ import java.util.stream.Collectors;
  * @param present the keys of all problems, including those that another one explains
  * @param isConclusive whether a problem that is missing may have ended. It has not if its check has
  *     failed
+ * @param hasAllObstacles the same for the problems that keep autopilot from acting
  * @param history autopilot's actions, oldest first
  */
 public record Findings(
@@ -31,12 +36,14 @@ public record Findings(
     List<Alert> alerts,
     Set<String> present,
     boolean isConclusive,
+    boolean hasAllObstacles,
     Map<String, Boolean> reachable,
     List<Entry> history) {
 
-  /** {@code own} has the alerts of autopilot's decisions, and is empty while they are unknown. */
-  public static Findings of(
-      Instant at, ClusterStatus status, Optional<List<Problem>> own, List<Entry> history) {
+  /** The problems that keep autopilot from acting. It looks for some only if it has no others. */
+  public record Obstacles(List<Problem> problems, boolean isComplete) {}
+
+  public static Findings of(Instant at, ClusterStatus status, Obstacles own, List<Entry> history) {
     Causes causes = status.causes();
     Map<String, Alert> alerts = new LinkedHashMap<>();
     Set<String> present = new HashSet<>();
@@ -51,7 +58,7 @@ public record Findings(
           consequences.forEach(
               one -> present.add(Alert.of(one, causes.outage(one), false, Alert.DEGRADED).key()));
         });
-    own.orElse(List.of())
+    own.problems()
         .forEach(
             one -> add(alerts, Alert.of(one, Optional.empty(), one.isError(), Alert.AUTOPILOT)));
     present.addAll(alerts.keySet());
@@ -60,7 +67,8 @@ public record Findings(
         status.state(),
         List.copyOf(alerts.values()),
         present,
-        own.isPresent() && isComplete(status),
+        isComplete(status),
+        own.isComplete(),
         status.nodes().stream()
             .collect(
                 Collectors.toMap(
@@ -77,6 +85,7 @@ public record Findings(
         List.of(alert),
         Set.of(alert.key()),
         false,
+        false,
         Map.of(),
         List.of());
   }
@@ -87,17 +96,26 @@ public record Findings(
   }
 
   private static boolean isComplete(ClusterStatus status) {
-    return (status.state() == ClusterStatus.State.HEALTHY
-            || status.state() == ClusterStatus.State.DEGRADED)
-        && status.problems().stream()
-            .map(Problem::code)
-            .noneMatch(
-                code -> code == QueryError.OBSERVATION_FAILED || StatusError.isInconclusive(code));
+    return isUp(status.state()) && status.problems().stream().noneMatch(Findings::isFailedQuery);
+  }
+
+  static boolean isUp(ClusterStatus.State state) {
+    return state == ClusterStatus.State.HEALTHY || state == ClusterStatus.State.DEGRADED;
+  }
+
+  private static boolean isFailedQuery(Problem problem) {
+    ErrorCode code = problem.code();
+    return code == QueryError.OBSERVATION_FAILED
+        || code == ServerError.SERVERS_UNKNOWN
+        || code == LogbookError.AUTOPILOT_LOGBOOK_UNAVAILABLE
+        || (code instanceof SshError && !problem.isError())
+        || StatusError.isInconclusive(code);
   }
 
   /** An unreachable node hides its own problems, and those of its volumes and pods. */
   boolean showsEndOf(Alert alert) {
     return isConclusive
+        && (hasAllObstacles || !alert.event().equals(Alert.AUTOPILOT))
         && !present.contains(alert.key())
         && (!reachable.containsValue(false)
             || reachable.getOrDefault(alert.where().split(" ", 2)[0], false));

@@ -1,10 +1,11 @@
 package dev.mainstay.features.autopilot.alerts;
 
+import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.model.Problem;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,7 @@ public final class Reporter {
   private final String name;
   private final Clock clock;
   private final String id = UUID.randomUUID().toString();
-  private final Map<Target, Integer> failures = new EnumMap<>(Target.class);
+  private final Map<String, Integer> failures = new HashMap<>();
   private Instant rankedAt;
   private boolean wasSenior;
   private int roundsWithoutMajority;
@@ -61,7 +62,10 @@ public final class Reporter {
         isReporting() && (backlog.isUnconfirmed() || isDue(lastCheck))
             ? check.poll().filter(found -> !found.at().isBefore(termStart))
             : Optional.empty();
-    String rank = "%015d-%s".formatted(rankedAt.toEpochMilli(), id);
+    // An instance without a majority, or with fewer URLs, must not keep the others from reporting.
+    int handicap =
+        roundsWithoutMajority > 0 ? 9 : Target.values().length - channel.targets().size();
+    String rank = "%d-%015d-%s".formatted(handicap, rankedAt.toEpochMilli(), id);
     Roll roll = roster.announce(id, rank);
     boolean isSenior = roll.instances().stream().allMatch(other -> rank.compareTo(other) <= 0);
     // The second round gives the previous reporter the time to notice this instance.
@@ -71,13 +75,10 @@ public final class Reporter {
     if (roll.isLocked()) {
       backlog.noteRun(clock.instant());
     }
-    if (!roll.hasMajority() || hasReportedIsolation) {
+    List<Problem> problems = reportIsolation(roll, mayReport, channel);
+    if (!mayReport || !roll.hasMajority()) {
       termStart = Instant.MAX;
-      return reportIsolation(roll, mayReport, channel);
-    }
-    if (!mayReport) {
-      termStart = Instant.MAX;
-      return List.of();
+      return problems;
     }
     if (!isReporting()) {
       termStart = clock.instant();
@@ -100,8 +101,7 @@ public final class Reporter {
       throws InterruptedException {
     boolean begins = !hasReportedIsolation && mayReport && roundsWithoutMajority > 2;
     boolean ends = hasReportedIsolation && roll.hasMajority();
-    // A lost end must not keep this instance from its other work.
-    hasReportedIsolation &= !ends;
+
     if ((!begins && !ends) || !channel.targets().contains(Target.WEBHOOK)) {
       return List.of();
     }
@@ -111,7 +111,8 @@ public final class Reporter {
             : "Autopilot cannot reach a majority of the masters of cluster %s. The cluster may be"
                 + " down. The instance is %s.";
     Optional<String> failure = channel.post(Alert.DEGRADED, text.formatted(cluster, name));
-    hasReportedIsolation = begins && failure.isEmpty();
+    hasReportedIsolation = failure.isEmpty() ? begins : ends;
+    count(Target.WEBHOOK.word(), failure.isPresent());
     return failure.map(Target.WEBHOOK::failure).stream().toList();
   }
 
@@ -123,6 +124,7 @@ public final class Reporter {
     findings.ifPresent(found -> {
       lastCheck = found.at();
       backlog.add(found, ledger);
+      count("check", found.state() == ClusterStatus.State.UNKNOWN);
     });
     if (channel.targets().contains(Target.WEBHOOK)) {
       post(channel);
@@ -164,8 +166,13 @@ public final class Reporter {
 
   private void record(Target target, Optional<String> failure) {
     ledger = ledger.withResult(target, failure);
-    int count = failure.isEmpty() ? 0 : failures.getOrDefault(target, 0) + 1;
-    failures.put(target, count % FAILURES);
+    count(target.word(), failure.isPresent());
+  }
+
+  /** Makes this instance the youngest if one kind of its work keeps failing. */
+  private void count(String work, boolean hasFailed) {
+    int count = hasFailed ? failures.getOrDefault(work, 0) + 1 : 0;
+    failures.put(work, count % FAILURES);
     if (count == FAILURES) {
       rankedAt = clock.instant();
     }

@@ -7,6 +7,7 @@ import dev.mainstay.cluster.certificates.CertificateError;
 import dev.mainstay.cluster.fixture.Fixture;
 import dev.mainstay.cluster.health.StatusError;
 import dev.mainstay.cluster.logbook.Entry;
+import dev.mainstay.cluster.logbook.LogbookError;
 import dev.mainstay.cluster.remote.Queries;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.ClusterStatus.State;
@@ -28,6 +29,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three instances and three masters on a virtual clock. */
 final class ReporterTest {
@@ -51,6 +54,7 @@ final class ReporterTest {
   private final List<Problem> problems = new ArrayList<>();
   private final List<Entry> history = new ArrayList<>();
   private final Map<Problem, Problem> roots = new HashMap<>();
+  private Findings.Obstacles obstacles = new Findings.Obstacles(List.of(), true);
   private boolean isLocked;
   private boolean isDown;
 
@@ -59,6 +63,8 @@ final class ReporterTest {
     List<NodeName> reached = MASTERS;
     boolean isRunning = true;
     boolean hasInternet = true;
+    boolean canCheck = true;
+    List<Target> targets = List.of(Target.values());
 
     @Override
     public Roll announce(String id, String rank) {
@@ -84,7 +90,7 @@ final class ReporterTest {
 
     @Override
     public List<Target> targets() {
-      return List.of(Target.values());
+      return targets;
     }
 
     @Override
@@ -138,7 +144,7 @@ final class ReporterTest {
             List.of(),
             List.of(),
             new Causes(roots, Map.of()));
-    return Optional.of(Findings.of(now, status, Optional.of(List.of()), List.copyOf(history)));
+    return Optional.of(Findings.of(now, status, obstacles, List.copyOf(history)));
   }
 
   @BeforeEach
@@ -158,7 +164,13 @@ final class ReporterTest {
       for (Instance instance : instances.reversed()) {
         now = now.plusSeconds(5);
         if (instance.isRunning) {
-          instance.reporter.round(instance, this::check, instance);
+          instance.reporter.round(
+              instance,
+              () ->
+                  instance.canCheck
+                      ? check()
+                      : Optional.of(Findings.failed(now, Queries.unchecked("here", "anything"))),
+              instance);
         }
       }
     }
@@ -267,7 +279,7 @@ final class ReporterTest {
   void aCertificateHasItsEventAndIsSentAgainAsAnError() throws InterruptedException {
     problems.add(Problem.warning(CertificateError.CERTIFICATE_EXPIRING, "m1", "expires", ""));
     assertThat(during(600)).singleElement().asString().startsWith("certificate-due: ");
-    problems.set(0, Problem.error(CertificateError.CERTIFICATE_EXPIRING, "m1", "expires", ""));
+    problems.set(0, Problem.error(CertificateError.CERTIFICATE_EXPIRED, "m1", "has expired", ""));
     assertThat(during(600)).singleElement().asString().contains("error: m1");
   }
 
@@ -292,10 +304,59 @@ final class ReporterTest {
   }
 
   @Test
-  void anInstanceWithoutInternetLetsAnotherOneReport() throws InterruptedException {
-    instances.getFirst().hasInternet = false;
+  void anObstacleEndsOnlyWhenAutopilotHasLookedForAll() throws InterruptedException {
+    obstacles =
+        new Findings.Obstacles(
+            List.of(
+                Problem.warning(
+                    LogbookError.AUTOPILOT_PENDING_EDIT, "autopilot", "cannot repair", "")),
+            false);
+    assertThat(during(600)).singleElement().asString().startsWith("autopilot: ");
+    obstacles = new Findings.Obstacles(List.of(), false);
+    assertThat(during(600)).isEmpty();
+    obstacles = new Findings.Obstacles(List.of(), true);
+    assertThat(during(600)).singleElement().asString().contains("ended");
+  }
+
+  @Test
+  void aSecondComponentOfANodeIsAnotherProblem() throws InterruptedException {
     problems.add(KUBELET);
-    assertThat(during(300)).filteredOn(message -> message.contains("kubelet")).hasSize(1);
+    during(120);
+    problems.add(Problem.error(KUBELET.code(), "m1", "containerd is down", ""));
+    assertThat(during(600))
+        .singleElement()
+        .asString()
+        .contains("containerd")
+        .doesNotContain("kubelet");
+  }
+
+  @Test
+  void theEndOfAnIsolationWaitsForTheWebhook() throws InterruptedException {
+    Instance first = instances.getFirst();
+    first.reached = List.of();
+    assertThat(during(300)).singleElement().asString().contains("cannot reach");
+    first.reached = MASTERS;
+    first.hasInternet = false;
+    during(300);
+    first.hasInternet = true;
+    assertThat(during(300))
+        .filteredOn(message -> message.contains("masters of cluster demo again"))
+        .hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"internet", "majority", "webhook", "check"})
+  void anInstanceThatIsMissingSomethingLetsAnotherOneReport(String missing)
+      throws InterruptedException {
+    Instance first = instances.getFirst();
+    switch (missing) {
+      case "internet" -> first.hasInternet = false;
+      case "majority" -> first.reached = MASTERS.subList(0, 1);
+      case "webhook" -> first.targets = List.of(Target.HEARTBEAT);
+      default -> first.canCheck = false;
+    }
+    problems.add(KUBELET);
+    assertThat(during(420)).filteredOn(message -> message.contains("kubelet")).hasSize(1);
   }
 
   @Test
