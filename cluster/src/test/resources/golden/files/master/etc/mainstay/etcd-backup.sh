@@ -355,10 +355,6 @@ try_upload() {
 # not a master yet, or no longer
 [ "$(cat /etc/mainstay/stage 2> /dev/null)" = provisioned ] || exit 0
 backups=/var/lib/mainstay/etcd-backups
-mkdir -p -m 700 $backups
-# one run at a time
-exec 5< $backups
-flock 5
 # When this run began; its own snapshot is named by it anew.
 now=$(date -u +%Y%m%dT%H%M%SZ)
 # The snapshots that this master took itself, whole or not, the oldest first. Not what else lies here, as copies of other
@@ -409,6 +405,13 @@ store() {
 }
 # Encrypts standard input to file $1.
 encrypt() { /usr/local/lib/mainstay/tools/libexec/age --recipients-file <(tr ' ' '\n' <<< "$recipients") --output "$1"; }
+# A disk that is full or damaged makes the run fail before it has a scratch directory, whose trap replaces this one.
+trap '[ $? = 0 ] || metrics 0' EXIT
+mkdir -p -m 700 $backups
+# one run at a time
+exec 5< $backups
+flock 5
+now=$(date -u +%Y%m%dT%H%M%SZ) # the lock may have taken long
 if [ "${1:-}" = --due ] && [ -n "$(newest)" ] && has_recipients "$(newest)"; then
   age=$(($(date +%s) - $(taken "$(newest)")))
   if [ $age -ge 0 ] && [ $age -lt $((every / 2)) ]; then
