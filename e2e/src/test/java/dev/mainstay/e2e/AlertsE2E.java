@@ -70,6 +70,7 @@ final class AlertsE2E {
     CLUSTER.applyTwice();
     assertThat(CLUSTER.status().toString()).contains("alerts-not-sent");
 
+    CLUSTER.kubectl("create deployment homeless --image example.com/none --replicas 2");
     Program process = new Program(Map.of());
     instances.add(process.start(CLUSTER.with("autopilot")));
     until(() -> !CLUSTER.status().toString().contains("alerts-not-sent"));
@@ -84,6 +85,8 @@ final class AlertsE2E {
             + " start mainstay-etcd-backup.service");
     awaitMessage("New", "m2: .*scheduled-backup-failing");
 
+    // The cluster has no worker.
+    awaitMessage("New", "default/homeless: has 2 pods without a node: 0/3 nodes.*taint");
     instances.removeFirst().kill();
     CLUSTER.playground.stop(new NodeName("m3"));
     awaitMessage("New", "error: m3");

@@ -261,7 +261,8 @@ final class Cluster {
             !problem
                 .path("code")
                 .asString("")
-                .matches("kubernetes-end-of-life|node-returned|rebuild-not-prepared"))
+                .matches(
+                    "kubernetes-end-of-life|node-returned|rebuild-not-prepared|pods-unschedulable"))
         // A controller can still be in the back-off of an earlier fault.
         .filter(problem ->
             !problem

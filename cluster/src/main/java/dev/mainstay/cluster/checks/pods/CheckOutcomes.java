@@ -104,6 +104,7 @@ public record CheckOutcomes(RemoteScripts remote, ClusterState cluster, Clock cl
         new PathHealth(new Queries(remote), cluster, isThorough).check(ready, restrictions));
     problems.addAll(controlPlane.problems(responses, time));
     problems.addAll(new PodStarts(api, time).problems(ready, responses));
+    problems.addAll(UnschedulablePods.problems(responses.object(PodStarts.UNSCHEDULED), time));
     problems.addAll(new SystemPods(api, new Queries(remote), cluster, time).problems(nodes));
     problems.addAll(
         ServiceRules.problems(

@@ -1,0 +1,72 @@
+package dev.mainstay.cluster.checks.pods;
+
+import static dev.mainstay.cluster.api.Fields.text;
+
+import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.model.Problem;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/** Says why the scheduler finds no node for pods. They are no fault of the cluster. Pure. */
+final class UnschedulablePods {
+  /** A rolling update or a drain may leave a pod without a node for a moment. */
+  private static final Duration IGNORED = Duration.ofMinutes(1);
+
+  private UnschedulablePods() {}
+
+  /** One warning for each workload in {@code list}, which may be the first of several pages. */
+  static List<Problem> problems(Optional<JsonNode> list, ApiClock clock) {
+    boolean hasMore = list.filter(page -> !text(page, "/metadata/continue").isEmpty()).isPresent();
+    return Fields.items(list)
+        .filter(
+            pod -> !Fields.isTerminating(pod) && text(pod, "/status/nominatedNodeName").isEmpty())
+        .filter(pod -> text(scheduled(pod), "/reason").equals("Unschedulable"))
+        .filter(pod -> clock.isOlder(text(scheduled(pod), "/lastTransitionTime"), IGNORED))
+        .collect(
+            Collectors.groupingBy(UnschedulablePods::workload, TreeMap::new, Collectors.toList()))
+        .entrySet()
+        .stream()
+        .map(workload -> problem(workload.getKey(), workload.getValue(), hasMore))
+        .toList();
+  }
+
+  private static Problem problem(String workload, List<JsonNode> pods, boolean hasMore) {
+    JsonNode pod = pods.getFirst();
+    // The rest only says that no other pod can make room.
+    String why =
+        text(scheduled(pod), "/message")
+            .replaceFirst("(?s)[.,]? (no new claims to|preemption:).*", "");
+    return Problem.warning(
+        OutcomeError.PODS_UNSCHEDULABLE,
+        workload,
+        "has %s without a node: %s"
+            .formatted(
+                (hasMore ? "at least " : "") + pods.size() + (pods.size() == 1 ? " pod" : " pods"),
+                ClusterMessages.quote(why)),
+        "Add a node that suits the pods, or change their requests and constraints. For details, run `kubectl -n %s describe pod %s`."
+            .formatted(Fields.namespace(pod), Fields.name(pod)));
+  }
+
+  private static JsonNode scheduled(JsonNode pod) {
+    return Fields.condition(pod, "PodScheduled");
+  }
+
+  /** The pods of a Deployment keep their workload through a rolling update. */
+  private static String workload(JsonNode pod) {
+    String hash = "-" + text(pod, "/metadata/labels/pod-template-hash");
+    String name =
+        pod.at("/metadata/ownerReferences")
+            .valueStream()
+            .filter(owner -> owner.path("controller").asBoolean(false))
+            .map(owner -> text(owner, "/name"))
+            .findFirst()
+            .orElse(Fields.name(pod));
+    return Fields.namespace(pod)
+        + "/"
+        + (name.endsWith(hash) ? name.substring(0, name.length() - hash.length()) : name);
+  }
+}
