@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.cluster.etcd.restore.RestoreScriptsIT;
 import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.fixture.ScriptSandbox;
+import dev.mainstay.cluster.remote.Scripts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,6 +100,21 @@ final class BackupScriptIT extends ScriptSandbox {
             """);
     assertThat(result.err())
         .contains("cannot write the metrics to /var/lib/node_exporter/textfile_collector\n");
+  }
+
+  @Test
+  void theInspectionOfAMasterReadsTheResultOfItsBackups() throws Exception {
+    String report = installed(Scripts.assemble("# Needs: checks/hosts/health\nreport_backups\n"));
+    Result result =
+        sandbox(
+            ownBackupOfNothing(2)
+                + """
+                backup() { bash /etc/mainstay/etcd-backup.sh > /dev/null; %s; }
+                mkdir -p /var/lib/mainstay; touch /var/lib/mainstay/etcd-backups; backup
+                rm /var/lib/mainstay/etcd-backups; backup
+                """
+                    .formatted(report));
+    assertThat(result.out()).as(result.err()).matches("backup 0 -\nbackup 1 \\d{1,3}\n");
   }
 
   @Test

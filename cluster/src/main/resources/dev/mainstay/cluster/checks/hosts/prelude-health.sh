@@ -19,8 +19,8 @@ report_health() {
 report_backups() {
   local text age=- ok time reason
   read_diagnostics /var/lib/mainstay/metrics/mainstay-etcd-backup.prom
-  [[ ! $text =~ $'\nmainstay_etcd_backup_last_success_seconds'\ ([0-9]+) ]] || age=$((EPOCHSECONDS - BASH_REMATCH[1]))
-  [[ ! $text =~ $'\nmainstay_etcd_backup_last_try_ok'\ ([01]) ]] || say backup "${BASH_REMATCH[1]} $age"
+  [[ ! $text =~ $'\nmainstay_etcd_backup_last_success_seconds'[^\ ]*\ ([0-9]+) ]] || age=$((EPOCHSECONDS - BASH_REMATCH[1]))
+  [[ ! $text =~ $'\nmainstay_etcd_backup_last_try_ok'[^\ ]*\ ([01]) ]] || say backup "${BASH_REMATCH[1]} $age"
   [ -e /etc/mainstay/etcd-bucket.conf ] || return 0
   echo bucket
   { read -r ok time reason < /var/lib/mainstay/etcd-upload; } 2> /dev/null || return 0
