@@ -12,6 +12,7 @@ import dev.mainstay.server.http.Exposure;
 import dev.mainstay.server.http.Route;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -126,9 +127,13 @@ final class SignInIT {
   }
 
   @Test
-  void aUserFromOpenIdConnectGetsTheRolesOfTheGroups() {
+  void aUserFromOpenIdConnectGetsTheRolesOfTheGroups() throws IOException {
     MockOAuth2Server provider = new MockOAuth2Server();
     provider.start(InetAddress.getLoopbackAddress(), 0);
+    // Its first response loads many classes. On a busy machine, that exceeds the console's timeout.
+    try (InputStream first = provider.wellKnownUrl("test").url().openStream()) {
+      assertThat(first.readAllBytes()).isNotEmpty();
+    }
     Oidc.Settings oidc =
         new Oidc.Settings(
             provider.issuerUrl("test").toString(),
