@@ -18,7 +18,7 @@ trap 'run destroy || echo "Servers may be left. To delete them, run: mainstay de
 run apply
 run apply --replace m1
 run verify
-address=$(run plan 2>&1 | sed -n 's/^ .*  A  //p' | head -n 1)
+address=$(run plan 2>&1 | sed -nE 's/^( .*  A  |The ingress listens at )([0-9.]+)(,.*)?$/\2/p' | head -n 1)
 echo "The ingress should respond with 404, because no route exists."
 curl -s --max-time 10 -o /dev/null -w '%{http_code}\n' "http://$address/" | grep -x 404
 if [ -n "${DOMAIN:-}" ]; then

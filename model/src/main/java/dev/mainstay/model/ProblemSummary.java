@@ -17,8 +17,8 @@ public final class ProblemSummary {
 
   private static final int NAMES_SHOWN = 3;
 
-  /** {@code w1} or {@code w1 (192.0.2.21)}. */
-  private static final Pattern HOST = Pattern.compile("([a-z0-9-]+)( \\(.*\\))?");
+  /** {@code w1}, {@code w1 (192.0.2.21)} or {@code shop.example.com}. */
+  private static final Pattern HOST = Pattern.compile("([a-z0-9.-]+)( \\(.*\\))?");
 
   /** Addresses, fingerprints and numbers differ between hosts that have the same problem. */
   private static final Pattern DETAIL = Pattern.compile("SHA256:\\S+|[0-9a-f:.]*[0-9][0-9a-f:.]*");
@@ -57,9 +57,14 @@ public final class ProblemSummary {
 
   /** {@code 970 hosts (w1, w2, w3, ...)}. */
   public static String hosts(List<String> names) {
-    return "%d hosts (%s%s)"
+    return counted(names, "hosts");
+  }
+
+  private static String counted(List<String> names, String noun) {
+    return "%d %s (%s%s)"
         .formatted(
             names.size(),
+            noun,
             String.join(", ", names.subList(0, Math.min(NAMES_SHOWN, names.size()))),
             names.size() > NAMES_SHOWN ? ", ..." : "");
   }
@@ -94,7 +99,7 @@ public final class ProblemSummary {
         new Problem(
             first.severity(),
             first.code(),
-            hosts(names),
+            names.getFirst().contains(".") ? counted(names, "names") : hosts(names),
             (isSameText ? "" : "for example " + names.getFirst() + ": ") + first.what(),
             first.remedy()));
   }

@@ -65,4 +65,14 @@ final class ProblemSummaryTest {
       assertThat(ProblemSummary.of(all)).isEqualTo(all);
     }
   }
+
+  @Test
+  void showsAProblemOfManyDomainsOnce() {
+    assertThat(
+            ProblemSummary.of(
+                many(50, i -> Problem.warning(CODE, "s" + i + ".test", "has no record", ""))))
+        .containsExactly(
+            Problem.warning(
+                CODE, "50 names (s1.test, s2.test, s3.test, ...)", "has no record", ""));
+  }
 }

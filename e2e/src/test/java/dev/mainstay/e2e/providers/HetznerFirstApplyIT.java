@@ -60,7 +60,7 @@ final class HetznerFirstApplyIT {
         """
         #!/bin/sh
         for file; do :; done
-        case $1 in plan) echo '    DOMAIN  A  192.0.2.7' ;; init) cp '%1$s' "$file" ;; destroy) cp "$file" '%1$s' ;; esac
+        case $1 in plan) echo 'The ingress listens at 192.0.2.7, 2001:db8::7' ;; init) cp '%1$s' "$file" ;; destroy) cp "$file" '%1$s' ;; esac
         """
             .formatted(file),
         "rwx------");

@@ -182,7 +182,8 @@ final class IngressHealthTest {
     ClusterSpec edge = spec(workers, "expose: nodes, nodeSelector: {edge: a}");
     assertThat(PublicAddresses.records(all))
         .isEqualTo("\nThe ingress needs these DNS records:\n    shop.example.com  A  203.0.113.1");
-    assertThat(PublicAddresses.of(spec("", "expose: nodes"))).containsExactly("192.0.2.11");
+    assertThat(PublicAddresses.records(spec("", "expose: nodes")))
+        .isEqualTo("\nThe ingress listens at 192.0.2.11");
     assertThat(PublicAddresses.records(spec(workers, ""))).isEmpty();
     assertThat(PublicAddresses.change(all, all)).isEmpty();
     assertThat(PublicAddresses.change(spec(workers, ""), spec(workers, ""))).isEmpty();
