@@ -12,12 +12,15 @@ ln -s "$awk" /usr/local/bin/awk
 ln -s "$bundle/bin/kubectl" /usr/local/bin
 ln -s "$2" /usr/local/lib/mainstay/helm
 tar -xf "$bundle/host-tools.tar.gz" -C /usr/local/lib/mainstay/tools
-for program in etcd kube-apiserver; do
+unpack() {
+  local program=$1 blob
   tar -xf "$bundle/images/$program.tar" -C /run/images
   # Only one of the blobs is a layer with the program.
   for blob in /run/images/blobs/sha256/*; do tar -xf "$blob" -C / --wildcards "*usr/local/bin/$program" "*usr/local/bin/$program-*" 2> /dev/null || true; done
   rm -r /run/images/*
-done
+}
+unpack etcd
+unpack kube-apiserver
 
 cd /etc/kubernetes/pki
 # One certificate serves as the CA, the server and the administrator.
@@ -42,4 +45,8 @@ until curl -sf --cacert ca.crt --cert ca.crt --key ca.key https://127.0.0.1:6443
   sleep 0.2
 done
 echo ready
-read -r _
+# Each line asks for the scheduler.
+while read -r _; do
+  unpack kube-scheduler
+  kube-scheduler --kubeconfig /etc/kubernetes/admin.conf --leader-elect=false --secure-port 0 --kube-api-qps 500 --kube-api-burst 500 > "$3/scheduler.log" 2>&1 &
+done

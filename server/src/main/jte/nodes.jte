@@ -1,5 +1,6 @@
 @import dev.mainstay.server.pages.Frame
 @import dev.mainstay.server.pages.NodePages
+@import dev.mainstay.server.pages.SizeChart
 @param Frame frame
 @param NodePages.TablePage view
 @template.layout(frame = frame, title = "Nodes", body = @`
@@ -13,4 +14,10 @@
     </div>
     @template.parts.live(view = view.table())
   </section>
+  @if(!view.charts().isEmpty())
+    <section class="card">
+      <h2>Size over time</h2>
+      @for(SizeChart chart : view.charts())@template.parts.size(chart = chart)@endfor
+    </section>
+  @endif
 `)

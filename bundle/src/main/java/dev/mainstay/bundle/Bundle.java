@@ -24,6 +24,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
@@ -194,6 +196,17 @@ public final class Bundle {
   /** The pinned Kubernetes versions, oldest first. Other patch releases work too. */
   public static List<KubernetesVersion> versions() {
     return Pins.versions();
+  }
+
+  /**
+   * The entries of the cache that have its artifacts, for all architectures and with those of
+   * add-ons.
+   */
+  public Set<Path> directories() {
+    Set<Path> all = new TreeSet<>(addons.values());
+    all.add(directory);
+    others.values().forEach(other -> all.addAll(other.directories()));
+    return all;
   }
 
   public Path directory() {

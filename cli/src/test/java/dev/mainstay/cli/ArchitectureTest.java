@@ -266,7 +266,8 @@ final class ArchitectureTest {
   void onlyOperationsStartTheLoop() {
     assertThat(CLASSES.get(ApplyLoop.class).getConstructorCallsToSelf())
         .map(call -> call.getOriginOwner().getSimpleName())
-        .containsOnly("ApplyOperation", "RebuildOperation", "RestoreOperation", "TaskRun");
+        .containsOnly(
+            "ApplyOperation", "RebuildOperation", "RestoreOperation", "ScaleRun", "TaskRun");
   }
 
   @Test

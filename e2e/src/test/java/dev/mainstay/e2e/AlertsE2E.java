@@ -92,7 +92,7 @@ final class AlertsE2E {
     awaitMessage("New", "error: m3");
     int beats = heartbeats.size();
     CLUSTER.on(
-        "m2", "rm /var/lib/mainstay/etcd-backups; systemctl start mainstay-etcd-backup.service");
+        "m2", "rm /var/lib/mainstay/etcd-backups; systemctl restart mainstay-etcd-backup.service");
     awaitMessage("ended", "m2: .*scheduled-backup-failing");
     assertThat(heartbeats).as("the heartbeats of a degraded cluster").hasSize(beats);
 

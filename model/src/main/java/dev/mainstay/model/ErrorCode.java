@@ -21,6 +21,11 @@ public interface ErrorCode {
     return name().startsWith("VOLUME_");
   }
 
+  /** Whether it only explains the normal work of a cluster, so that it causes no alert. */
+  default boolean isRoutine() {
+    return false;
+  }
+
   /** The code as messages and JSON show it, such as {@code unknown-key}. */
   default String id() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -18,6 +18,7 @@ import dev.mainstay.bundle.make.BundleBuild;
 import dev.mainstay.bundle.make.BundleFetch;
 import dev.mainstay.cluster.changes.PlanChanges;
 import dev.mainstay.cluster.observe.EffectiveSpec;
+import dev.mainstay.cluster.pipeline.ControlMachine;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -119,16 +120,27 @@ public final class BundleSupply {
 
   /** Provides the bundles of {@link #forApply} and the files of {@link #addons} to plans. */
   public PlanChanges.BundleSource forPlans() {
-    return forPlans(this::addons);
+    return forPlans(this::addons, Optional::empty);
+  }
+
+  /** The same for the command line, which can also install itself on the masters. */
+  public PlanChanges.BundleSource forPlans(Supplier<ControlMachine> machine) {
+    return forPlans(this::addons, () -> Optional.of(machine.get()));
   }
 
   /** The same for an untrusted cluster file. See {@link CachedAddons#untrusted}. */
   public PlanChanges.BundleSource forUntrustedPlans(Path ownCache) {
-    return forPlans(() -> addons().untrusted(new BundleCache(ownCache)));
+    return forPlans(() -> addons().untrusted(new BundleCache(ownCache)), Optional::empty);
   }
 
-  private PlanChanges.BundleSource forPlans(Supplier<AddonSupply> addons) {
+  private PlanChanges.BundleSource forPlans(
+      Supplier<AddonSupply> addons, Supplier<Optional<ControlMachine>> machine) {
     return new PlanChanges.BundleSource() {
+      @Override
+      public Optional<ControlMachine> controlMachine() {
+        return machine.get();
+      }
+
       @Override
       public Bundle get(KubernetesVersion version, Architecture architecture)
           throws InterruptedException {

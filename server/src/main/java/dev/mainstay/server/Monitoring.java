@@ -10,6 +10,7 @@ import dev.mainstay.server.health.HealthApi;
 import dev.mainstay.server.health.InspectCluster;
 import dev.mainstay.server.health.LiveMaps;
 import dev.mainstay.server.health.Observations;
+import dev.mainstay.server.health.SizeHistory;
 import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.nodes.NodeQueries;
 import dev.mainstay.server.nodes.NodesApi;
@@ -62,7 +63,9 @@ final class Monitoring implements AutoCloseable {
     nodes.addTo(routes);
     NodeQueries queries = new NodeQueries(workspaces, audit);
     queries.addTo(routes);
-    new NodePages(templates, nodes, queries).addTo(routes);
+    new NodePages(
+            templates, nodes, queries, new SizeHistory(observations.database()), workspaces.clock())
+        .addTo(routes);
     VolumesApi volumes = new VolumesApi(workspaces, observations);
     volumes.addTo(routes);
     new VolumePages(templates, volumes, observations, context.runs()).addTo(routes);

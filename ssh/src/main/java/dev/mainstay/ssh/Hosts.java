@@ -45,6 +45,14 @@ public interface Hosts extends AutoCloseable {
     return Optional.empty();
   }
 
+  /**
+   * The public keys of the other programs that must be able to finish a server that this one
+   * orders.
+   */
+  default List<String> peerKeys() {
+    return List.of();
+  }
+
   @Override
   void close();
 }

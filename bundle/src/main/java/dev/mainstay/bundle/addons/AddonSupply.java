@@ -51,6 +51,14 @@ public interface AddonSupply {
   /** The same with {@code additional} packs, such as Helm for the removal of the last add-on. */
   Bundle extend(Bundle bundle, ClusterSpec spec, Set<Pack> additional) throws InterruptedException;
 
+  /**
+   * The entries of the cache with which {@link #extend} returns {@code extended} without network
+   * access.
+   */
+  default Set<Path> entries(Bundle extended, ClusterSpec spec) {
+    return extended.directories();
+  }
+
   /** The archive of {@link Pack#RSYNC}, which only the nodes of a move need. */
   default Path rsync(Architecture architecture) throws InterruptedException {
     throw new UnsupportedOperationException("this supply has no rsync");

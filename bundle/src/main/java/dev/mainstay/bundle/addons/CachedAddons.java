@@ -227,6 +227,19 @@ public final class CachedAddons implements AddonSupply {
     return bundle.withAddons(artifacts);
   }
 
+  /** A pack with only a chart adds nothing to a bundle. */
+  @Override
+  public synchronized Set<Path> entries(Bundle extended, ClusterSpec spec) {
+    Set<Path> all = extended.directories();
+    boolean mayBuild = extended.manifest().source() == Source.BUILD;
+    for (Pack pack : Pack.usedBy(spec)) {
+      packs
+          .get(pack, extended.architectures(), mayBuild)
+          .forEach(files -> all.add(files.directory()));
+    }
+    return all;
+  }
+
   /** {@code bundle} together with {@link Pack#DEFAULT}, for an unknown cluster. */
   public synchronized Bundle extendForFailover(Bundle bundle) {
     Map<Artifact, Path> artifacts = new LinkedHashMap<>();

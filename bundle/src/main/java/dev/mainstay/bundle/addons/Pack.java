@@ -11,6 +11,7 @@ import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NetworkSpec;
 import dev.mainstay.model.Role;
 import dev.mainstay.model.Worded;
+import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.model.file.PodEncryptionKey;
 import dev.mainstay.model.file.VolumeBackupKeys;
@@ -117,7 +118,8 @@ public enum Pack implements Worded {
       packs.add(WIREGUARD);
     }
     spec.endpoints().virtualIp().ifPresent(_ -> packs.add(KEEPALIVED));
-    if (spec.get(FailoverKeys.FAILOVER).isFast()) {
+    if (spec.get(FailoverKeys.FAILOVER).isFast()
+        || spec.get(AutopilotKeys.AUTOPILOT).runsOnMasters()) {
       packs.addAll(FAILOVER);
     }
     if (spec.certificates().renewal() == CertificateSpec.Renewal.AUTOMATIC

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The Java runtime of the node controller: a part of Debian's OpenJDK, packaged like the {@link
- * HostTools}. See decision 36.
+ * The Java runtime of the node controller and of autopilot on the masters: a part of Debian's
+ * OpenJDK, packaged like the {@link HostTools}. See decision 36.
  */
 public final class JavaRuntime {
   public static final String NAME = "java-runtime";
@@ -24,7 +24,7 @@ public final class JavaRuntime {
   public static final String DIRECTORY = "/usr/local/lib/mainstay/java";
 
   /** Increase this when the same packages produce different files. */
-  private static final int RECIPE = 1;
+  private static final int RECIPE = 2;
 
   private static final String PACKAGE = "openjdk-25-jre-headless";
 
@@ -82,6 +82,9 @@ public final class JavaRuntime {
               "(java[.]logging|jdk[.]net|jdk[.]zipfs)/.*",
               "jdk[.]charsets/sun/nio/cs/ext/(ExtendedCharsets|AbstractCharsetProvider)",
               "jdk[.]localedata/.*/provider/.*",
+              // The SSH client and Jackson, which autopilot uses, only refer to these.
+              "java[.](management/javax/management|rmi/java/rmi)/\\w+Exception",
+              "java[.]desktop/java/beans/(ConstructorProperties|Transient)",
               "[^/]+/module-info",
               // These are the directories of the image.
               "(modules|packages)?/.*"));

@@ -8,6 +8,8 @@ import dev.mainstay.cli.terminal.OutputMode;
 import dev.mainstay.cli.terminal.RunView;
 import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.SshPrompts;
+import dev.mainstay.cluster.pipeline.ControlMachine;
+import dev.mainstay.features.autopilot.instance.Instance;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -24,10 +26,14 @@ import dev.mainstay.playground.PlaygroundError;
 import dev.mainstay.playground.PlaygroundHome;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
+import dev.mainstay.ssh.Passphrases;
 import dev.mainstay.ssh.Secret;
+import dev.mainstay.ssh.config.Destinations;
+import dev.mainstay.ssh.config.SshConfig;
 import dev.mainstay.ssh.mina.MinaHosts;
 import dev.mainstay.ssh.mina.SshUser;
 import dev.mainstay.ssh.names.NodeNames;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +41,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -171,6 +178,10 @@ public final class GlobalOptions {
   /** Reads the cluster file and resolves the names of its nodes, which may need a login. */
   public ClusterFile.Decoded read() {
     Path path = clusterFile();
+    Optional<Instance> instance = Instance.of(file);
+    if (instance.isPresent()) {
+      return ClusterFile.read(path, instance.get(), instance.get()::resolve);
+    }
     return ClusterFile.read(
         path,
         session().home(),
@@ -216,12 +227,28 @@ public final class GlobalOptions {
   public ManagedCluster withoutServers(ClusterSpec spec) {
     ManagedCluster cluster =
         new ManagedCluster(
-            clusterFile(), spec, this::hosts, bundles(spec).forPlans(), session().clock());
+            clusterFile(),
+            spec,
+            this::hosts,
+            bundles(spec).forPlans(this::controlMachine),
+            session().clock());
+    Instance.of(file).ifPresent(instance -> LocateNodes.startFrom(cluster, instance));
     if (masterAddress != null) {
       LocateNodes.through(cluster, masterAddress);
       masterAddress = null;
     }
     return cluster;
+  }
+
+  private ControlMachine controlMachine() {
+    return new ControlMachine(
+        clusterFile(),
+        session().home(),
+        session().environment(),
+        user().sudoPassword(),
+        Stream.of(System.getProperty("java.class.path", "").split(File.pathSeparator, -1))
+            .map(Path::of)
+            .toList());
   }
 
   /** Bundles as the cluster file and its lock file specify them. */
@@ -267,7 +294,8 @@ public final class GlobalOptions {
 
   /** Connections that verify the {@code known} host keys and ask about unknown ones. */
   public Hosts hosts(KnownHosts known) {
-    return new MinaHosts(known, user());
+    Hosts transport = new MinaHosts(known, user());
+    return Instance.of(file).map(instance -> instance.connect(transport)).orElse(transport);
   }
 
   /** The sudo password and the passphrases that logins have used so far. */
@@ -277,7 +305,14 @@ public final class GlobalOptions {
 
   /** Created once, so that a command asks for each password once. */
   private SshUser user() {
-    if (user == null) {
+    if (user == null && Instance.of(file).isPresent()) {
+      user =
+          new SshUser(
+              new Destinations(SshConfig.isolated()),
+              (_, _) -> false,
+              Passphrases.NONE,
+              Instance.of(file).flatMap(Instance::sudoPassword));
+    } else if (user == null) {
       SshPrompts prompts = new SshPrompts(session(), yes);
       user =
           new SshUser(

@@ -109,7 +109,7 @@ record Pipeline(
     Observation observation =
         new Observation(
             hosts,
-            input,
+            source.controlMachine().map(input::with).orElse(input),
             wanted.kubernetes(),
             Optional.of(artifacts.addons()).filter(_ -> input.scope().includes(Scope.Work.ADDONS)),
             Optional.of(artifacts.addons()));

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.nodes.join.Rebuild;
 import dev.mainstay.cluster.nodes.upgrade.UpgradePath;
 import dev.mainstay.cluster.observe.Observe;
+import dev.mainstay.cluster.pipeline.ControlMachine;
 import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Architecture;
 import dev.mainstay.model.ClusterSpec;
@@ -45,6 +46,11 @@ public final class PlanChanges {
   public interface BundleSource {
     /** The bundle of {@code version} for hosts of {@code architecture}. */
     Bundle get(KubernetesVersion version, Architecture architecture) throws InterruptedException;
+
+    /** The files that a master needs to run Mainstay itself. */
+    default Optional<ControlMachine> controlMachine() {
+      return Optional.empty();
+    }
 
     /** The files of add-ons. By default they come from the user's cache, or else from upstream. */
     default AddonSupply addons() {

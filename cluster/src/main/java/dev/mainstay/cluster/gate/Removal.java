@@ -29,6 +29,8 @@ public record Removal(
     STRAY,
     /** The provider confirms that its server no longer exists. */
     LOST,
+    /** Autopilot has found that its scaled group does not need it. */
+    IDLE,
     /** Autopilot replaces it, and keeps its server. */
     DEAD
   }

@@ -29,7 +29,9 @@ public record RemovalGate(Consent consent, boolean isInDoubt, boolean lacksSucce
     AWAITS_SUCCESSORS
   }
 
-  /** The key {@code autopilot.replace} is the consent, and names no node. */
+  /**
+   * The key {@code autopilot.replace} or {@code autopilot.scale} is the consent, and names no node.
+   */
   public static RemovalGate ofAutopilot(boolean isInDoubt) {
     return new RemovalGate(new Consent(Consent.Level.YES, Set.of()), isInDoubt, false);
   }
@@ -66,7 +68,7 @@ public record RemovalGate(Consent consent, boolean isInDoubt, boolean lacksSucce
       case LOST -> Verdict.ALLOWED;
       case UNLISTED, SURPLUS, STRAY ->
           consent.level() == Consent.Level.REVIEWED ? Verdict.ALLOWED : Verdict.NEEDS_NAME;
-      case BEGUN, REPLACED, DEAD -> routine(removal);
+      case BEGUN, REPLACED, IDLE, DEAD -> routine(removal);
     };
   }
 

@@ -142,7 +142,13 @@ public record Logbook(
               ""),
           halt);
     }
-    List<Entry> all = new ArrayList<>(withdraw().entries);
+    List<Entry> all = withRoom(withdraw().entries, changes);
+    all.add(new Entry(now, changes, Outcome.UNFINISHED, 1, ""));
+    return new Logbook(sequence, applied, all, retired, updated, halt);
+  }
+
+  private static List<Entry> withRoom(List<Entry> entries, List<Change> changes) {
+    List<Entry> all = new ArrayList<>(entries);
     List<Entry> alike =
         all.stream()
             .filter(entry -> entry.changes().getFirst().kind() == changes.getFirst().kind())
@@ -150,8 +156,30 @@ public record Logbook(
     if (alike.size() >= KEPT) {
       all.remove(alike.getFirst());
     }
-    all.add(new Entry(now, changes, Outcome.UNFINISHED, 1, ""));
+    return all;
+  }
+
+  /**
+   * Records the end of a scaling action. Such an action is never unfinished, because the labels of
+   * its servers show what is left. An action that will be tried again stays the last entry.
+   */
+  public Logbook scaled(List<Change> changes, Optional<String> failure, Instant now) {
+    List<Entry> all = withRoom(entries, changes);
+    all.add(
+        all.size() - (unfinished().or(this::harmlessFailure).isPresent() ? 1 : 0),
+        new Entry(
+            now,
+            changes,
+            failure.isPresent() ? Outcome.FAILED : Outcome.DONE,
+            0,
+            failure.orElse("")));
     return new Logbook(sequence, applied, all, retired, updated, halt);
+  }
+
+  /** The same with another text of the applied configuration. */
+  public Logbook applying(String file) {
+    return new Logbook(
+        sequence, new Applied(file, applied.inputs()), entries, retired, updated, halt);
   }
 
   /**
@@ -325,7 +353,8 @@ public record Logbook(
         entries.reversed().stream()
             .filter(entry ->
                 (entry.outcome() != Outcome.UNFINISHED || entry.has(Kind.UPGRADE))
-                    && !entry.detail().isEmpty())
+                    && !entry.detail().isEmpty()
+                    && !Change.scales(entry.changes()))
             .findFirst()
             .map(
                 entry -> "it could not " + Change.describe(entry.changes()) + ": " + entry.detail())

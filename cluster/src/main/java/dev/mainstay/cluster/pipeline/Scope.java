@@ -50,7 +50,7 @@ public record Scope(Set<Work> omitted, Optional<List<Change>> logged) {
 
   /** Whether a logged change adds {@code node}. */
   public boolean adds(NodeName node) {
-    return Change.usesSpare(logged.orElse(List.of()), node.value());
+    return Change.adds(logged.orElse(List.of()), node.value());
   }
 
   /** The dead nodes that the logged changes replace. */

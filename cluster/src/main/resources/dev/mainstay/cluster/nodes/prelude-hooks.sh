@@ -1,7 +1,8 @@
 # What features do on a host when other features change its state.
-# Needs: control-plane failover/remove hosts/remove-acme network/virtualip/remove units hosts/remove-volume-backup hosts/remove-volume-cleanup
+# Needs: control-plane failover/remove hosts/remove-acme hosts/remove-autopilot network/virtualip/remove units hosts/remove-volume-backup hosts/remove-volume-cleanup
 before_api_server_stops() { hand_over_virtual_ip; }
 before_reset() {
+  remove_autopilot
   remove_virtual_ip
   remove_acme
   remove_failover

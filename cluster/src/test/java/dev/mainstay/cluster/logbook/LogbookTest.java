@@ -6,6 +6,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.autopilot.Change;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
@@ -104,5 +105,25 @@ final class LogbookTest {
     assertThat(LogbookStore.parse(json, Logbook.class)).contains(REPLACING);
     assertThat(List.of("", "{}", "null", json.substring(0, 80)))
         .allMatch(text -> LogbookStore.parse(text, Logbook.class).isEmpty());
+  }
+
+  @Test
+  void scalingLeavesAnUnfinishedActionAndTheCauseOfAHaltAlone() {
+    List<Change> growth = List.of(new Change(Change.Kind.GROW, "app1", "", ""));
+    List<Change> upgrade = List.of(new Change(Change.Kind.UPGRADE, "", "1.36.3", "1.36.8"));
+    Logbook logbook =
+        Logbook.NONE
+            .start(upgrade, Instant.EPOCH)
+            .fail("no disk", false)
+            .scaled(growth, Optional.of("sold out"), Instant.EPOCH);
+    assertThat(logbook.pending()).isEqualTo(upgrade);
+    assertThat(logbook.entries().getFirst().changes()).isEqualTo(growth);
+
+    Logbook halted =
+        Logbook.NONE
+            .start(List.of(Change.updateOs(NODE)), Instant.EPOCH)
+            .fail("no disk", false)
+            .scaled(growth, Optional.of("sold out"), Instant.EPOCH);
+    assertThat(halted.failure().orElseThrow().what()).endsWith("no disk");
   }
 }

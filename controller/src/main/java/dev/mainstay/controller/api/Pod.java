@@ -32,7 +32,9 @@ public record Pod(Metadata metadata, Spec spec, PodStatus status) {
       List<Affinity.Term> topologySpreadConstraints,
       Resources resources,
       Map<String, String> overhead,
-      List<Object> resourceClaims) {
+      List<Object> resourceClaims,
+      String schedulerName,
+      int priority) {
     /** Whether a container mounts {@code volume} for writing. */
     public boolean writesTo(Volume volume) {
       return Stream.of(containers, initContainers, ephemeralContainers)
@@ -101,6 +103,33 @@ public record Pod(Metadata metadata, Spec spec, PodStatus status) {
   /** {@code NAMESPACE/NAME}. */
   public String qualifiedName() {
     return metadata.qualifiedName();
+  }
+
+  /**
+   * {@code NAMESPACE/NAME} of its controller, or of itself. The pods of a Deployment keep it
+   * through a rolling update.
+   */
+  public String workload() {
+    String hash = "-" + metadata.label("pod-template-hash");
+    String name = metadata.controller().map(Metadata.Owner::name).orElse(metadata.name());
+    return metadata.namespace()
+        + "/"
+        + (name.endsWith(hash) ? name.substring(0, name.length() - hash.length()) : name);
+  }
+
+  /** Its condition, if the scheduler has found no node for it and is not making room on one. */
+  public Optional<Condition> unschedulable() {
+    return Condition.find(status.conditions(), "PodScheduled")
+        .filter(scheduled -> scheduled.reason().equals("Unschedulable"))
+        .filter(_ -> node().isEmpty() && !isTerminating() && status.nominatedNodeName().isEmpty());
+  }
+
+  /**
+   * Whether it has the annotation with which cluster-autoscaler or Karpenter would keep it running.
+   */
+  public boolean forbidsEviction() {
+    return metadata.annotation("cluster-autoscaler.kubernetes.io/safe-to-evict").equals("false")
+        || metadata.annotation("karpenter.sh/do-not-disrupt").equals("true");
   }
 
   /** Empty if it is not scheduled. */

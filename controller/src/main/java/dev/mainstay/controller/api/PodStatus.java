@@ -11,7 +11,8 @@ public record PodStatus(
     List<Condition> conditions,
     List<Container> initContainerStatuses,
     List<Container> containerStatuses,
-    List<Ip> podIPs) {
+    List<Ip> podIPs,
+    String nominatedNodeName) {
   /** The status of a container. */
   public record Container(boolean ready, long restartCount, State state, State lastState) {}
 

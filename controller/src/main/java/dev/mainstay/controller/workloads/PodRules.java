@@ -54,10 +54,7 @@ public final class PodRules {
         && REPLICATING.contains(pod.controller())
         && pod.spec().resourceClaims().isEmpty()
         && pod.spec().volumes().stream().allMatch(volume -> isHarmless(pod, volume))
-        && !pod.metadata()
-            .annotation("cluster-autoscaler.kubernetes.io/safe-to-evict")
-            .equals("false")
-        && !pod.metadata().annotation("karpenter.sh/do-not-disrupt").equals("true");
+        && !pod.forbidsEviction();
   }
 
   /**

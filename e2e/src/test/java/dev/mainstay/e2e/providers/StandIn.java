@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +90,11 @@ public abstract class StandIn implements AutoCloseable {
   /** The request with this number has its effect, but the client learns nothing from then on. */
   volatile int killAt = Integer.MAX_VALUE;
 
+  /** When each order for a server has arrived. */
+  public final List<Instant> orders = new CopyOnWriteArrayList<>();
+
+  public volatile String token = TOKEN;
+
   volatile boolean losesAnswersToOrders;
   volatile boolean failsTasks;
   int nextId = 100;
@@ -135,7 +141,9 @@ public abstract class StandIn implements AutoCloseable {
 
   public String url() {
     return (http instanceof HttpsServer ? "https" : "http")
-        + "://127.0.0.1:"
+        + "://"
+        + http.getAddress().getHostString()
+        + ":"
         + http.getAddress().getPort();
   }
 
@@ -144,7 +152,13 @@ public abstract class StandIn implements AutoCloseable {
     return Stream.concat(names().stream(), resources.keySet().stream().sorted()).toList();
   }
 
-  List<String> names() {
+  /** Refuses orders for {@code location} from now on, although the offers still have it. */
+  public void sellOut(String location) {
+    refusesOrder = vm -> Optional.of(Refusal.SOLD_OUT).filter(_ -> vm.location.equals(location));
+  }
+
+  /** The names of the servers, sorted. */
+  public List<String> names() {
     return vms.values().stream().map(vm -> vm.name.replaceFirst("\\..*", "")).sorted().toList();
   }
 
@@ -164,6 +178,7 @@ public abstract class StandIn implements AutoCloseable {
 
   /** Creates and boots a server at a provider whose names are unique. */
   Optional<Refusal> create(Vm vm) throws IOException {
+    orders.add(Instant.now());
     Optional<Refusal> refusal =
         vms.values().stream().anyMatch(other -> other.name.equals(vm.name))
             ? Optional.of(Refusal.NAME_TAKEN)
@@ -230,7 +245,7 @@ public abstract class StandIn implements AutoCloseable {
       int number = requests.size();
       int before = vms.size();
       Optional<Refusal> refusal =
-          number > killAt || !exchange.getRequestHeaders().getFirst("Authorization").endsWith(TOKEN)
+          number > killAt || !exchange.getRequestHeaders().getFirst("Authorization").endsWith(token)
               ? Optional.of(Refusal.UNAUTHORIZED)
               : refusesRequest.get();
       Response response = refusal.isPresent() ? refuse(refusal.get()) : answer(request);

@@ -11,9 +11,27 @@ public record AutopilotSpec(
     Optional<Addresses> addresses,
     Optional<Replace> replace,
     Optional<Maintenance> maintenance,
-    Alerts alerts) {
+    Optional<Scale> scale,
+    Alerts alerts,
+    boolean runsOnMasters) {
   public static final AutopilotSpec OFF =
-      new AutopilotSpec(Optional.empty(), Optional.empty(), Optional.empty(), Alerts.NONE);
+      new AutopilotSpec(
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Alerts.NONE,
+          false);
+
+  /**
+   * Adding and removing the nodes of groups whose count is a range.
+   *
+   * @param downAfter how long a node must have been unneeded
+   * @param keepsPaidHour empty if it follows from the provider
+   */
+  public record Scale(Duration downAfter, Optional<Boolean> keepsPaidHour) {
+    public static final Scale DEFAULT = new Scale(Duration.ofMinutes(10), Optional.empty());
+  }
 
   /** Where autopilot calls for help. Each secret is a URL. */
   public record Alerts(Optional<SecretSource> webhook, Optional<SecretSource> heartbeat) {
@@ -75,6 +93,17 @@ public record AutopilotSpec(
 
   public boolean isOff() {
     return equals(OFF);
+  }
+
+  /** The same, but only {@code ranges} may be searched. */
+  public AutopilotSpec searching(List<Cidr> ranges) {
+    return new AutopilotSpec(
+        addresses.map(_ -> new Addresses(ranges)),
+        replace,
+        maintenance,
+        scale,
+        alerts,
+        runsOnMasters);
   }
 
   /** The ranges that may be searched. */

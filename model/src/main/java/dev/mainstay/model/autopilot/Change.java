@@ -39,7 +39,14 @@ public record Change(Kind kind, String node, String from, String to) {
      * A server is created as the spare for a dead node of a group. The logbook has no entry for
      * this.
      */
-    CREATE
+    CREATE,
+    /**
+     * A node of a scaled group is put into service. A new one is for the workload {@code from}, and
+     * {@code to} has the offers for its server.
+     */
+    GROW,
+    /** A node of a scaled group is removed, and its server is deleted. */
+    SHRINK
   }
 
   public static Change move(NodeSpec machine, Address to) {
@@ -67,10 +74,16 @@ public record Change(Kind kind, String node, String from, String to) {
     return changes.stream().filter(change -> List.of(kinds).contains(change.kind)).findFirst();
   }
 
-  /** Whether one of {@code changes} replaces a node with the spare {@code name}. */
-  public static boolean usesSpare(List<Change> changes, String name) {
+  /** Whether one of {@code changes} makes a node of the machine {@code name}. */
+  public static boolean adds(List<Change> changes, String name) {
     return changes.stream()
-        .anyMatch(change -> change.kind == Kind.REPLACE && change.to.equals(name));
+        .anyMatch(change ->
+            (change.kind == Kind.REPLACE && change.to.equals(name))
+                || (change.kind == Kind.GROW && change.node.equals(name)));
+  }
+
+  public static boolean scales(List<Change> changes) {
+    return find(changes, Kind.GROW, Kind.SHRINK).isPresent();
   }
 
   public NodeName nodeName() {
@@ -105,7 +118,7 @@ public record Change(Kind kind, String node, String from, String to) {
                           spec.spares().stream().filter(other -> !other.equals(spare)).toList()))
               .orElse(spec);
       case UPGRADE -> spec.with(KubernetesVersion.parse(to).orElseThrow());
-      case CATCH_UP, PREPARE, UPDATE_OS, CREATE -> spec;
+      case CATCH_UP, PREPARE, UPDATE_OS, CREATE, GROW, SHRINK -> spec;
     };
   }
 
@@ -150,6 +163,11 @@ public record Change(Kind kind, String node, String from, String to) {
       case UPGRADE -> "upgrade Kubernetes from %s to %s".formatted(from, to);
       case PREPARE -> "prepare the spare %s for Kubernetes %s".formatted(node, to);
       case CREATE -> "create a server to replace " + node;
+      case GROW ->
+          from.isEmpty()
+              ? "put %s into service".formatted(node)
+              : "add the node %s for %s".formatted(node, from);
+      case SHRINK -> "remove the unneeded node %s and delete its server".formatted(node);
       case UPDATE_OS -> "install operating system updates on " + node;
     };
   }

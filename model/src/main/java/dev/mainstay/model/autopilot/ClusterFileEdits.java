@@ -65,7 +65,7 @@ public final class ClusterFileEdits {
       case REPLACE -> replace(text, change);
       case UPGRADE ->
           outcome(YamlEdits.put(text, List.of("kubernetes"), YamlEdits.quoted(change.to())));
-      case CATCH_UP, PREPARE, UPDATE_OS, CREATE -> new Edited(text);
+      case CATCH_UP, PREPARE, UPDATE_OS, CREATE, GROW, SHRINK -> new Edited(text);
     };
   }
 

@@ -105,6 +105,23 @@ public final class AutopilotKeys {
                       + ", osUpdates: true, drainTimeout: 15m}")
               .storedAs(maintenance -> GoDuration.text(maintenance.drainTimeout())));
 
+  private static final List<Key<AutopilotSpec.Scale>> SCALE =
+      List.of(
+          key(
+                  "downAfter",
+                  Type.DURATION,
+                  "How long a node must be unneeded before autopilot removes it, at least 30s.")
+              .byDefault(GoDuration.text(AutopilotSpec.Scale.DEFAULT.downAfter()))
+              .storedAs(scale -> GoDuration.text(scale.downAfter())),
+          key(
+                  "keepPaidHour",
+                  Type.BOOLEAN,
+                  "Whether an unneeded server stays until the end of the hour that it has begun."
+                      + " Set it if your provider bills each begun hour.")
+              .defaultRule("`true` at Hetzner, and `false` elsewhere.")
+              .example("autopilot:\n  scale: {keepPaidHour: true}")
+              .storedAs(AutopilotSpec.Scale::keepsPaidHour));
+
   private static final List<Key<AutopilotSpec.Alerts>> ALERTS =
       List.of(
           key(
@@ -136,6 +153,21 @@ public final class AutopilotKeys {
                       + WINDOW
                       + ", osUpdates: true, kubernetes: patch}")
               .containing(AutopilotSpec::maintenance, MAINTENANCE),
+          section(
+                  "scale",
+                  "[Scale](../tasks/scaling.md) the groups of workers whose count is a range. Write"
+                      + " `{}` for the defaults.")
+              .example("autopilot:\n  scale: {downAfter: 30m}")
+              .containing(AutopilotSpec::scale, SCALE),
+          key(
+                  "runOn",
+                  Type.choice(List.of("masters")),
+                  "Lets `mainstay apply` [install autopilot on the"
+                      + " masters](../tasks/autopilot-on-masters.md). Every administrator of the"
+                      + " cluster can then read the secrets that the cluster file refers to.")
+              .defaultRule("You run `mainstay autopilot` or the console yourself.")
+              .example("autopilot:\n  runOn: masters")
+              .storedAs(autopilot -> Optional.of("masters").filter(_ -> autopilot.runsOnMasters())),
           section("alerts", "[Call for help](../tasks/alerts.md) when the cluster has a problem.")
               .example(
                   "autopilot:\n"
@@ -169,9 +201,18 @@ public final class AutopilotKeys {
             parts
                 .get("maintenance")
                 .flatMap(mapping -> maintenance(mapping, parts.section("maintenance"))),
+            parts.get("scale").map(_ -> scale(parts.section("scale"))),
             new AutopilotSpec.Alerts(
                 alerts.get("webhook").flatMap(fields::secret),
-                alerts.get("heartbeat").flatMap(fields::secret))));
+                alerts.get("heartbeat").flatMap(fields::secret)),
+            parts.text("runOn").isPresent()));
+  }
+
+  private static AutopilotSpec.Scale scale(Section keys) {
+    return new AutopilotSpec.Scale(
+        waitingTime(keys, "downAfter", "a short drop in your load")
+            .orElse(AutopilotSpec.Scale.DEFAULT.downAfter()),
+        keys.bool("keepPaidHour"));
   }
 
   private static Addresses addresses(Section keys) {

@@ -248,6 +248,7 @@ public final class ClusterReader {
         .filter(_ -> naming == NodeNaming.FULL)
         .ifPresent(its -> nodesReader.refuseLongNames(all, its));
     GroupsReader groups = nodesReader.groups();
+    groups.refuseScaledMasters(nodes);
     NodeGroups provided =
         new ProviderReader(yaml, fields).read(entries, groups.among(nodes), features);
     List<NodeSpec> members = nodes.stream().filter(node -> !groups.isGroup(node)).toList();

@@ -19,7 +19,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /** Mutable: reads the entries of {@code masters} and {@code workers} that have a count. */
 final class GroupsReader {
-  private record Size(int count, Value at) {}
+  private record Size(int count, int max, Value at) {}
 
   private final YamlFile yaml;
   private final Map<NodeName, Size> groups = new LinkedHashMap<>();
@@ -75,14 +75,27 @@ final class GroupsReader {
           "has neither a count nor an address",
           "Add `count: NUMBER` for a group, or `address: ADDRESS` for a host of your own.");
     }
-    groups.put(name, new Size(entries.number("count").orElse(1), value));
+    groups.put(name, size(entries, value));
     return entries.declaring(NodeKeys.NODE);
   }
 
-  /** The number of nodes that the entry {@code name} stands for. */
+  private Size size(Section entries, Value group) {
+    Optional<Value> count = entries.get("count");
+    if (count.filter(value -> value.node() instanceof MappingNode).isEmpty()) {
+      int number =
+          count.flatMap(value -> yaml.number(value, 0, NodeKeys.COUNT.maximum())).orElse(1);
+      return new Size(number, number, group);
+    }
+    Section range = entries.section("count");
+    int min = range.number("min").orElse(0);
+    range.required(count.orElseThrow(), "max", "10");
+    return new Size(min, range.number("max", min).orElse(min), group);
+  }
+
+  /** The highest number of nodes that the entry {@code name} stands for. */
   int count(String name) {
     Size size = NodeName.isValid(name) ? groups.get(new NodeName(name)) : null;
-    return size == null ? 1 : size.count();
+    return size == null ? 1 : size.max();
   }
 
   boolean isGroup(NodeSpec entry) {
@@ -94,8 +107,21 @@ final class GroupsReader {
     return entries.stream()
         .flatMap(entry ->
             Stream.ofNullable(groups.get(entry.name()))
-                .map(size -> new NodeGroup(entry, size.count())))
+                .map(size -> new NodeGroup(entry, size.count(), size.max())))
         .toList();
+  }
+
+  /** Each change of the masters changes the quorum of etcd. */
+  void refuseScaledMasters(List<NodeSpec> entries) {
+    for (NodeGroup group : among(entries)) {
+      if (group.isScaled() && group.template().isMaster()) {
+        yaml.error(
+            ClusterFileError.INVALID_VALUE,
+            Objects.requireNonNull(groups.get(group.template().name())).at(),
+            "only a group of workers can have a range as its count",
+            "Write a number, such as `count: 3`.");
+      }
+    }
   }
 
   /** Only the stored configuration may list the members of a group. */

@@ -11,6 +11,7 @@ import dev.mainstay.model.IngressSpec.DomainRules;
 import dev.mainstay.model.IngressSpec.Exposure;
 import dev.mainstay.model.IngressSpec.Https;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.model.yaml.YamlFile;
 import dev.mainstay.model.yaml.YamlFile.Value;
@@ -22,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Declares and reads the keys that only the built-in add-on {@code ingress} has. */
 record IngressKeys(YamlFile yaml, Fields fields) {
@@ -205,7 +207,26 @@ record IngressKeys(YamlFile yaml, Fields fields) {
           "a load balancer forwards only to servers that Mainstay creates, but none of them serves"
               + " the ingress",
           "Add a `provider` and a group of nodes with a count, or use `expose: nodes`.");
+    } else if (ingress.expose().isPresent() && !outlastsScaling(spec, ingress)) {
+      yaml.error(
+          ClusterFileError.INVALID_VALUE,
+          addon.orElseThrow(),
+          "autopilot could remove every node at which clients reach the ingress",
+          ingress.isExposedBy(Exposure.NODES)
+              ? "Serve the ingress from a group with a fixed count, or use `expose: provider`."
+              : "Serve the ingress from a group whose `count.min` is at least 1.");
     }
+  }
+
+  private static boolean outlastsScaling(ClusterSpec spec, IngressSpec ingress) {
+    List<NodeSpec> grown =
+        Stream.concat(
+                spec.nodes().stream(), NodeGroups.scaled(spec).stream().map(NodeGroup::template))
+            .toList();
+    return spec.nodes().stream()
+        .filter(node -> ingress.isServedBy(node, grown))
+        .anyMatch(node ->
+            ingress.isExposedBy(Exposure.PROVIDER) || !NodeGroups.isScaled(spec, node.name()));
   }
 
   private Optional<Https> https(Value mapping, Section https) {

@@ -221,13 +221,24 @@ final class NodeKeys {
                   .stream())
           .toList();
 
-  private static final Type COUNT = Type.integer(0, 1000);
+  static final Type COUNT = Type.integer(0, 1000);
+
+  private static final List<Key<NodeGroup>> RANGE =
+      List.of(
+          key("min", COUNT, "The lowest number of nodes.").byDefault(0).storedAs(NodeGroup::count),
+          key("max", COUNT, "The highest number of nodes.").required().storedAs(NodeGroup::max));
 
   /** {@link #writeWithGroups} stores the count. */
   static final List<Key<Member>> GROUP =
       Stream.concat(
               Stream.<Key<Member>>of(
-                  key("count", COUNT, "The number of nodes.").required().notStored()),
+                  key(
+                          "count",
+                          Type.either(COUNT, Type.mapping(RANGE)),
+                          "The number of nodes, or the range in which autopilot scales a group of"
+                              + " workers.")
+                      .required()
+                      .notStored()),
               BASIC.stream()
                   .filter(key ->
                       List.of("labels", "annotations", "taints", "pool", "replace")
@@ -257,7 +268,8 @@ final class NodeKeys {
           + " instead. You can list more nodes next to `from`.\n\n"
           + "With a [provider](#provider), `NAME: {count: N}` is a [group of"
           + " nodes](../tasks/providers.md#groups). A number instead of the whole mapping is short"
-          + " for one group named `m` or `w`.";
+          + " for one group named `m` or `w`. With `count: {min: N, max: N}`, autopilot"
+          + " [scales](../tasks/scaling.md) a group of workers.";
 
   private static final Type NODES =
       Type.mapOf(
@@ -371,7 +383,9 @@ final class NodeKeys {
             spec);
     for (NodeGroup group : spec.get(NodeGroups.KEY).groups()) {
       if (group.template().role() == role) {
-        Map<String, Object> entry = new TreeMap<>(Map.of("count", group.count()));
+        Map<String, Object> entry =
+            new TreeMap<>(
+                Map.of("count", group.isScaled() ? Key.write(RANGE, group) : group.count()));
         entry.putAll(Key.write(GROUP, new Member(group.template(), spec)));
         entries.put(group.name(), entry);
       }

@@ -54,4 +54,7 @@ public record LoginKeys(
     administrators.forEach(key -> lines.putIfAbsent(key, key + ADMINISTRATOR));
     return lines;
   }
+
+  /** The comment of a master's key is this text, followed by the name of the master. */
+  public static final String AUTOPILOT = " mainstay-autopilot@";
 }

@@ -3,6 +3,7 @@ package dev.mainstay.model.provider;
 import dev.mainstay.model.NodeMarks;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.SshSpec;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -12,11 +13,31 @@ import java.util.regex.Pattern;
  * A number of equal nodes. Each is named after the group, followed by a number.
  *
  * @param template has the name of the group, and no address
+ * @param count the number of nodes; the minimum if the group is scaled
+ * @param max the highest number of nodes
  */
-public record NodeGroup(NodeSpec template, int count) {
+public record NodeGroup(NodeSpec template, int count, int max) {
   private static final String SERVER_ID = "mainstay.dev/server-id";
   private static final String NUMBER = "[1-9][0-9]{0,5}";
   private static final Pattern MEMBER = Pattern.compile("(.*\\D)(" + NUMBER + ")");
+
+  /** Whether autopilot chooses the number of its nodes. */
+  public boolean isScaled() {
+    return max > count;
+  }
+
+  public boolean allows(long size) {
+    return size >= count && size <= max;
+  }
+
+  /** The same group with room for {@code size} nodes. */
+  public NodeGroup holding(int size) {
+    return size <= max ? this : new NodeGroup(template, isScaled() ? count : size, size);
+  }
+
+  public NodeGroup with(SshSpec login) {
+    return new NodeGroup(template.at(template.address(), login), count, max);
+  }
 
   public String name() {
     return template.name().value();

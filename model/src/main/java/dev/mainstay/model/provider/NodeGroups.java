@@ -7,6 +7,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.PoolSpec;
 import dev.mainstay.model.Setting;
+import dev.mainstay.model.SshSpec;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,6 +58,26 @@ public record NodeGroups(
 
   public static boolean isInGroup(ClusterSpec spec, NodeName node) {
     return groupOf(spec, node).isPresent();
+  }
+
+  /** Whether autopilot may remove {@code node} when it is idle. */
+  public static boolean isScaled(ClusterSpec spec, NodeName node) {
+    return groupOf(spec, node).filter(NodeGroup::isScaled).isPresent();
+  }
+
+  public static List<NodeGroup> scaled(ClusterSpec spec) {
+    return spec.get(KEY).groups.stream().filter(NodeGroup::isScaled).toList();
+  }
+
+  /** How many schedulable nodes the cluster has if each scaled group is at its minimum. */
+  public static long leastSchedulable(ClusterSpec spec) {
+    return spec.nodes().stream()
+            .filter(node -> node.isSchedulable() && !isScaled(spec, node.name()))
+            .count()
+        + scaled(spec).stream()
+            .filter(group -> group.template().isSchedulable())
+            .mapToInt(NodeGroup::count)
+            .sum();
   }
 
   /** The nodes that belong to no group. */
@@ -133,6 +154,18 @@ public record NodeGroups(
     return spec.get(ProviderAccess.KEY).isEmpty()
         ? spec
         : spec.with(KEY, spec.get(KEY).withAdministrators(more));
+  }
+
+  /**
+   * {@code applied} with groups that log in as {@code login} does. A stored configuration has no
+   * key file.
+   */
+  public static ClusterSpec withLogin(ClusterSpec applied, SshSpec login) {
+    NodeGroups all = joined(applied);
+    return applied.with(
+        KEY,
+        all.with(
+            all.id, all.groups.stream().map(group -> group.with(login.ofAnotherHost())).toList()));
   }
 
   /** The groups of {@code spec}, after its nodes have joined. */

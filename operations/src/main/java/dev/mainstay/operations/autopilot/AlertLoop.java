@@ -3,7 +3,6 @@ package dev.mainstay.operations.autopilot;
 import dev.mainstay.bundle.download.Network;
 import dev.mainstay.cluster.logbook.Logbook;
 import dev.mainstay.cluster.logbook.LogbookCache;
-import dev.mainstay.cluster.remote.SingleFlight;
 import dev.mainstay.cluster.status.ClusterStatus;
 import dev.mainstay.cluster.status.ShowStatus;
 import dev.mainstay.engine.Wait;
@@ -27,6 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -39,12 +42,12 @@ public final class AlertLoop {
 
   private final Map<String, String> environment;
   private final Reporter reporter;
-  private final SingleFlight<String, Findings> checks = new SingleFlight<>();
+
   private volatile ManagedCluster cluster;
   private volatile Findings.Obstacles obstacles = new Findings.Obstacles(List.of(), false);
   private Optional<WebhookClient> client = Optional.empty();
   private Optional<Hosts> hosts = Optional.empty();
-  private boolean isChecking;
+  private Optional<FutureTask<Findings>> running = Optional.empty();
 
   public AlertLoop(ManagedCluster cluster, String instance, Map<String, String> environment) {
     this.cluster = cluster;
@@ -62,7 +65,8 @@ public final class AlertLoop {
     obstacles =
         inspection.state().equals(Inspection.WATCHING)
             ? new Findings.Obstacles(
-                inspection.alerts(), inspection.alerts().isEmpty() && inspection.task().isEmpty())
+                inspection.alerts(),
+                Inspection.hasNoObstacle(inspection.alerts()) && inspection.task().isEmpty())
             : new Findings.Obstacles(List.of(), false);
   }
 
@@ -124,25 +128,31 @@ public final class AlertLoop {
     MasterRoster roster =
         new MasterRoster(
             hosts.orElseThrow(), LocatedCluster.specOf(logbook, current.spec()).masters());
-    return reporter.round(roster, () -> poll(current), channel);
+    return reporter.round(roster, () -> poll(current, logbook), channel);
   }
 
-  private Optional<Findings> poll(ManagedCluster current) throws InterruptedException {
-    if (!isChecking) {
-      checks.begin("", () -> check(current));
+  private Optional<Findings> poll(ManagedCluster current, Logbook logbook)
+      throws InterruptedException {
+    FutureTask<Findings> check =
+        running.orElseGet(() -> new FutureTask<>(() -> check(current, logbook)));
+    if (running.isEmpty()) {
+      Thread.startVirtualThread(check);
     }
-
-    isChecking = false; // also if the check has thrown an error
-    Optional<Findings> findings = checks.take("", Duration.ofSeconds(3));
-    isChecking = findings.isEmpty();
-    return findings;
+    running = Optional.empty();
+    try {
+      return Optional.of(check.get(3, TimeUnit.SECONDS));
+    } catch (TimeoutException _) {
+      running = Optional.of(check);
+      return Optional.empty();
+    } catch (ExecutionException failed) {
+      throw new IllegalStateException(failed.getCause());
+    }
   }
 
-  private Findings check(ManagedCluster current) throws InterruptedException {
+  private Findings check(ManagedCluster current, Logbook logbook) throws InterruptedException {
     Instant start = current.clock().instant();
     Findings.Obstacles own = obstacles;
     try (Hosts fresh = current.connect()) {
-      Logbook logbook = new LogbookCache(current.home()).read().logbook();
       ClusterStatus status =
           new ShowStatus(fresh, current.clock(), current.servers().warnings())
               .show(applied(logbook, current.spec()), HOST_TIMEOUT);

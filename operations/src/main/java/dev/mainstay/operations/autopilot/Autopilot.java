@@ -8,12 +8,16 @@ import dev.mainstay.features.autopilot.run.Heartbeat;
 import dev.mainstay.features.autopilot.run.LiveObservations;
 import dev.mainstay.features.autopilot.run.LocatedCluster;
 import dev.mainstay.features.autopilot.run.Searches;
+import dev.mainstay.features.autopilot.scaling.LiveLoad;
+import dev.mainstay.features.autopilot.scaling.Scaler;
 import dev.mainstay.model.Cidr;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.ClusterFileText;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -21,6 +25,7 @@ import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -36,6 +41,9 @@ public final class Autopilot {
 
   private final Searches searches;
   private final Optional<String> instance;
+  private final Scaler scaler = new Scaler();
+  private final RecentServers servers = new RecentServers();
+  private Optional<LiveLoad> load = Optional.empty();
   private Instant lastHeartbeat = Instant.EPOCH;
   private Optional<Memo<Problem>> refusal = Optional.empty();
   private Optional<Memo<Optional<Problem>>> readiness = Optional.empty();
@@ -64,6 +72,7 @@ public final class Autopilot {
    */
   public synchronized Inspection inspect(ManagedCluster cluster, Hosts hosts)
       throws InterruptedException {
+    load = Optional.empty();
     LocatedCluster located =
         LocatedCluster.locate(
             hosts, cluster.spec(), cluster.home(), searches, cluster.clock().instant());
@@ -82,6 +91,7 @@ public final class Autopilot {
             cluster.spec(),
             searches,
             version -> newestPatch(cluster, located.spec(), version),
+            present -> scaling(cluster, located, present),
             cluster.clock());
     try {
       Decision decision = Decide.next(located.spec(), logbook, seen, cluster.clock().instant());
@@ -94,10 +104,21 @@ public final class Autopilot {
               cluster.clock().instant(),
               logbook.repairsDuringUpgrade(decision.changes()));
       if (task.changes().isEmpty()) {
-        if (alerts.isEmpty()) {
+        if (Inspection.hasNoObstacle(alerts)) {
           checkReadiness(cluster, logbook, task).ifPresent(alerts::add);
         }
         return inspection.with(Optional.empty(), alerts);
+      }
+      // A server must not be ordered while a known obstacle would keep it from joining.
+      if (Change.scales(task.changes()) && logbook.pending().isEmpty() && obstacle().isPresent()) {
+        checkReadiness(
+            cluster,
+            logbook,
+            new Task(List.of(), task.sequence(), task.absent(), task.at(), false));
+        if (obstacle().isPresent()) {
+          alerts.add(obstacle().orElseThrow());
+          return inspection.with(Optional.empty(), alerts);
+        }
       }
       // The alert stays during the next attempt, so that it is reported only once.
       refusal
@@ -127,6 +148,29 @@ public final class Autopilot {
                 task.at().plus(RETRY.multipliedBy(isRepeated ? 10 : 1))));
   }
 
+  private Scaler.Needs scaling(ManagedCluster cluster, LocatedCluster located, Hosts hosts)
+      throws InterruptedException {
+    if (!Scaler.isOn(located.spec())) {
+      return Scaler.Needs.NONE;
+    }
+    Logbook logbook = located.reading().logbook();
+    // The instances do not all watch through the same master.
+    List<NodeSpec> masters = new ArrayList<>(located.reading().masters());
+    Collections.rotate(masters, instance.hashCode());
+    load = Optional.of(new LiveLoad(hosts, masters, servers.of(cluster, located.spec(), logbook)));
+    return scaler.next(located.spec(), logbook, load.orElseThrow(), cluster.clock().instant());
+  }
+
+  /**
+   * Waits until a pod needs a node that the last inspection has not seen. The connections of that
+   * inspection must still be open.
+   *
+   * @return false if no such pod has appeared, or if it could not wait
+   */
+  public boolean awaitLoad(Duration timeout) throws InterruptedException {
+    return load.isPresent() && load.orElseThrow().awaitUnschedulable(timeout);
+  }
+
   private void sendHeartbeat(Hosts hosts, LocatedCluster located, Instant now)
       throws InterruptedException {
     boolean isDue = Duration.between(lastHeartbeat, now).abs().compareTo(Heartbeat.INTERVAL) >= 0;
@@ -134,6 +178,12 @@ public final class Autopilot {
       lastHeartbeat = now;
       new Heartbeat(hosts).send(located.reading().masters(), instance.get());
     }
+  }
+
+  private Optional<Problem> obstacle() {
+    return readiness
+        .flatMap(Memo::value)
+        .filter(problem -> problem.code() != AutopilotError.REPLACED_NODE_KEPT);
   }
 
   private static Object subject(Task task) {

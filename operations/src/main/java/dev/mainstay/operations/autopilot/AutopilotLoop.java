@@ -1,6 +1,7 @@
 package dev.mainstay.operations.autopilot;
 
 import dev.mainstay.engine.StopSignal;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.model.Failure;
 import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -8,6 +9,7 @@ import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.SshError;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -40,6 +42,15 @@ public final class AutopilotLoop implements AutoCloseable {
       if (!isQuiet) {
         close();
       }
+    }
+  }
+
+  /** Waits for {@code time}, or until the scheduler fails to place a pod. */
+  public void pause(Duration time) throws InterruptedException {
+    Wait.Timer timer = Wait.Timer.SYSTEM;
+    Duration end = timer.now().plus(time);
+    if (hosts.isEmpty() || !autopilot.awaitLoad(time)) {
+      timer.sleep(end.minus(timer.now()));
     }
   }
 

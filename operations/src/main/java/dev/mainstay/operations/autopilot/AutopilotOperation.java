@@ -5,11 +5,16 @@ import dev.mainstay.cluster.gate.RemovalGate;
 import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.cluster.logbook.Logbook;
 import dev.mainstay.cluster.logbook.LogbookCache;
+import dev.mainstay.cluster.logbook.LoggedSpec;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.features.autopilot.replacement.AppliedSpec;
 import dev.mainstay.features.autopilot.replacement.KnownAbsent;
 import dev.mainstay.features.autopilot.run.LocatedCluster;
+import dev.mainstay.features.autopilot.scaling.LiveLoad;
+import dev.mainstay.features.autopilot.scaling.Load;
+import dev.mainstay.features.autopilot.scaling.Scaler;
 import dev.mainstay.features.servers.Inventory;
+import dev.mainstay.features.servers.Labels;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
@@ -21,12 +26,14 @@ import dev.mainstay.operations.run.Operation;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
+import dev.mainstay.operations.servers.LocateNodes;
 import dev.mainstay.operations.servers.ProvidedCluster;
 import dev.mainstay.ssh.Hosts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Carries out one {@link Task} with ordinary plans. It holds the cluster lock until the result is
@@ -40,10 +47,13 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
   public Proposal plan() throws InterruptedException {
     try (Hosts hosts = cluster.connect()) {
       TaskPlans plans = plans(hosts);
+      if (Change.scales(task.changes())) {
+        return new ScalePlans(cluster, plans).preview();
+      }
       Optional<CreateSuccessor> creation = creation(plans);
       return creation.isPresent()
           ? creation.get().prepare().proposal()
-          : plans.proposal(plans.next(_ -> {}));
+          : plans.proposal(plans.next(_ -> {}, () -> false));
     }
   }
 
@@ -55,15 +65,38 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
       try (ClusterLock lock = plans.target().lock(plans.hosts())) {
         lock.requireMajority();
         refuseDuringDoubt(plans);
-        TaskRun run = new TaskRun(plans, lock, observer, stop);
-        Optional<CreateSuccessor> creation = creation(plans);
         RunResult result =
-            creation.isPresent() ? run.create(creation.get(), approval) : run.run(approval);
+            Change.scales(task.changes())
+                ? new ScaleRun(new ScalePlans(cluster, plans), lock, observer, stop).run(approval)
+                : repair(
+                    plans,
+                    new TaskRun(plans, lock, () -> mustGrow(plans), observer, stop),
+                    approval);
         ProvidedCluster.of(cluster).ifPresent(ProvidedCluster::expire);
         new LogbookCache(cluster.home()).refresh(plans.hosts(), plans.target().spec());
         return result;
       }
     }
+  }
+
+  private RunResult repair(TaskPlans plans, TaskRun run, Approval approval)
+      throws InterruptedException {
+    Optional<CreateSuccessor> creation = creation(plans);
+    return creation.isPresent() ? run.create(creation.get(), approval) : run.run(approval);
+  }
+
+  /** An upgrade makes way only for orders. The other work of scaling can wait for its end. */
+  private boolean mustGrow(TaskPlans plans) throws InterruptedException {
+    ClusterSpec spec = plans.target().spec();
+    if (!Scaler.isOn(spec) || task.changes().size() > 1) {
+      return false;
+    }
+    Logbook logbook = plans.applied().logbook();
+    Load load =
+        new LiveLoad(plans.hosts(), spec.masters(), new RecentServers().of(cluster, spec, logbook));
+    return new Scaler()
+        .next(spec, logbook, load, cluster.clock().instant()).growth().stream()
+            .anyMatch(change -> !change.to().isEmpty());
   }
 
   /** Autopilot has found no data on the dead nodes. An action that has begun is finished. */
@@ -92,7 +125,26 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
                 ProvidedCluster.of(cluster).orElseThrow(), plans, change.nodeName()));
   }
 
-  private TaskPlans plans(Hosts hosts) {
+  /**
+   * The nodes that another task has added or removed in part. A plan would wait in vain for them to
+   * be Ready.
+   */
+  private Stream<NodeName> halfScaled(ClusterSpec applied) throws InterruptedException {
+    Optional<ProvidedCluster> provided =
+        ProvidedCluster.of(cluster).filter(_ -> !NodeGroups.scaled(applied).isEmpty());
+    return provided.isEmpty()
+        ? Stream.empty()
+        : provided.get().recentInventory(LocateNodes.WHILE_WATCHING).servers().stream()
+            .filter(server -> Labels.isJoining(server) || Labels.isLeaving(server))
+            .map(Labels::node)
+            .filter(name -> applied.node(name).isPresent() && NodeGroups.isScaled(applied, name))
+            .filter(name ->
+                task.changes().stream()
+                    .noneMatch(change ->
+                        change.node().equals(name.value()) || change.to().equals(name.value())));
+  }
+
+  private TaskPlans plans(Hosts hosts) throws InterruptedException {
     Logbook logbook = new LogbookCache(cluster.home()).read().logbook();
     if (logbook.sequence() != task.sequence() || task.hasExpired(cluster.clock().instant())) {
       throw LocatedCluster.outdated();
@@ -100,17 +152,15 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
     AppliedSpec applied = new AppliedSpec(logbook, cluster.spec());
     KnownAbsent present =
         new KnownAbsent(
-            hosts, task.absent().stream().map(NodeName::new).collect(Collectors.toSet()));
-    ClusterSpec target =
-        applied.toPlan(
-            Change.find(task.changes(), Change.Kind.CREATE).isPresent()
-                ? logbook.pending()
-                : task.changes());
-    return new TaskPlans(
-        new ManagedCluster(
-            cluster.file(), target, _ -> present, cluster.bundles(), cluster.clock()),
-        present,
-        applied,
-        task);
+            hosts,
+            Stream.concat(
+                    task.absent().stream().map(NodeName::new),
+                    halfScaled(LoggedSpec.decode(logbook)))
+                .collect(Collectors.toSet()));
+    boolean keepsPending =
+        Change.find(task.changes(), Change.Kind.CREATE).isPresent()
+            || Change.scales(task.changes());
+    return TaskPlans.of(
+        cluster, present, applied, keepsPending ? logbook.pending() : task.changes(), task);
   }
 }

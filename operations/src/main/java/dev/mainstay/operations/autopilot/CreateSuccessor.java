@@ -20,13 +20,10 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
-import dev.mainstay.model.SshSpec;
-import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.operations.run.PreparedPlan;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.servers.ProvidedCluster;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,12 +34,12 @@ import java.util.stream.Collectors;
  * round checks all conditions again, and replaces the node with that spare.
  */
 record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead) {
-  /** A server that never boots must not keep the cluster locked against its owner. */
-  private static final Duration REPEATED_WAIT = Duration.ofSeconds(30);
 
   PreparedPlan prepare() throws InterruptedException {
     Inventory inventory = provided.confirmedInventory();
-    ClusterSpec applied = withOwnLogin(plans.target().spec());
+    ClusterSpec applied =
+        NodeGroups.withLogin(
+            plans.target().spec(), plans.target().spec().node(dead).orElseThrow().ssh());
     Prices prices = Prices.query(provided.provider(), applied);
     ServerPlan servers =
         new PlanServers(applied, inventory, prices, Map.of())
@@ -64,7 +61,7 @@ record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead)
                       .create(
                           creation,
                           provided.cluster()::connect,
-                          creation.begun().isPresent() ? REPEATED_WAIT : FirstBoot.TIMEOUT,
+                          FirstBoot.underLock(creation),
                           progress,
                           stop)
                       .in(applied);
@@ -84,20 +81,5 @@ record CreateSuccessor(ProvidedCluster provided, TaskPlans plans, NodeName dead)
             new Proposal.Wording(
                 Message.from("The server is ready."), mainstay("autopilot resume"))),
         ServerSteps::runner);
-  }
-
-  /** The applied configuration has no key file. */
-  private ClusterSpec withOwnLogin(ClusterSpec applied) {
-    SshSpec login = applied.node(dead).orElseThrow().ssh().ofAnotherHost();
-    NodeGroups groups = NodeGroups.joined(applied);
-    return applied.with(
-        NodeGroups.KEY,
-        groups.with(
-            groups.id(),
-            groups.groups().stream()
-                .map(group ->
-                    new NodeGroup(
-                        group.template().at(group.template().address(), login), group.count()))
-                .toList()));
   }
 }

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.logbook.OutdatedFile;
 import dev.mainstay.features.autopilot.AutopilotError;
 import dev.mainstay.features.autopilot.run.Heartbeat;
 import dev.mainstay.features.autopilot.run.LocatedCluster;
+import dev.mainstay.features.autopilot.scaling.ScalingError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.Problem;
@@ -63,6 +64,11 @@ public record Inspection(
   /** Whether there is an alert that a person has not caused by turning autopilot off. */
   public boolean needsAttention() {
     return !alerts.isEmpty() && !state.equals("off") && !state.equals("paused");
+  }
+
+  /** Whether none of {@code alerts} keeps a repair from running. */
+  static boolean hasNoObstacle(List<Problem> alerts) {
+    return alerts.stream().allMatch(alert -> alert.code() instanceof ScalingError);
   }
 
   static Problem off() {

@@ -1,15 +1,13 @@
 package dev.mainstay.operations.autopilot;
 
-import dev.mainstay.cluster.changes.ApplyChanges;
 import dev.mainstay.cluster.changes.Changes;
 import dev.mainstay.cluster.gate.Consent;
 import dev.mainstay.cluster.lock.ClusterLock;
 import dev.mainstay.cluster.logbook.Logbook;
-import dev.mainstay.cluster.logbook.LogbookStore;
 import dev.mainstay.controller.report.Work;
 import dev.mainstay.engine.StepResult;
 import dev.mainstay.engine.StopSignal;
-import dev.mainstay.features.autopilot.run.LocatedCluster;
+import dev.mainstay.engine.Wait;
 import dev.mainstay.features.autopilot.run.MaintenanceGates;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -24,13 +22,11 @@ import dev.mainstay.operations.run.LockedPlan;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.PlanResult;
 import dev.mainstay.operations.run.PlanRunner;
-import dev.mainstay.operations.run.PreparedPlan;
 import dev.mainstay.operations.run.Round;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -44,6 +40,7 @@ final class TaskRun implements Round {
   private final TaskPlans plans;
   private final ClusterSpec spec;
   private final ClusterLock lock;
+  private final Wait.Condition mustGrow;
   private final RunObserver observer;
   private final StopSignal stop = new StopSignal();
   private volatile Optional<String> suspension = Optional.empty();
@@ -55,7 +52,13 @@ final class TaskRun implements Round {
    */
   private Optional<String> lostSpare = Optional.empty();
 
-  TaskRun(TaskPlans plans, ClusterLock lock, RunObserver observer, StopSignal outer) {
+  TaskRun(
+      TaskPlans plans,
+      ClusterLock lock,
+      Wait.Condition mustGrow,
+      RunObserver observer,
+      StopSignal outer) {
+    this.mustGrow = mustGrow;
     this.plans = plans;
     this.spec = plans.target().spec();
     this.lock = lock;
@@ -64,7 +67,7 @@ final class TaskRun implements Round {
   }
 
   RunResult run(Approval approval) throws InterruptedException {
-    requireCurrent();
+    plans.requireCurrent();
     Optional<String> hopeless = whyHopeless(plans.applied().logbook());
     if (hopeless.isPresent()) {
       Problem halt =
@@ -86,7 +89,7 @@ final class TaskRun implements Round {
 
   /** A failure is thrown, so that the next attempt is delayed. */
   RunResult create(CreateSuccessor creation, Approval approval) throws InterruptedException {
-    requireCurrent();
+    plans.requireCurrent();
     PlanRunner runner = new PlanRunner(plans.target(), approval, observer, stop);
     Failure.throwIfPresent(
         runner
@@ -95,17 +98,9 @@ final class TaskRun implements Round {
                 Set.of(),
                 _ ->
                     new LockedPlan(
-                        described(creation.prepare()), new StopSignal(lock::lost), () -> {}))
+                        plans.described(creation.prepare()), new StopSignal(lock::lost), () -> {}))
             .firstFailure());
     return runner.result();
-  }
-
-  private void requireCurrent() throws InterruptedException {
-    LogbookStore.Reading reading =
-        new LogbookStore(plans.hosts()).read(spec.masters()).requireMajorityOf(spec);
-    if (reading.logbook().sequence() != plans.task().sequence() || reading.pause().paused()) {
-      throw LocatedCluster.outdated();
-    }
   }
 
   private boolean isRepair() {
@@ -143,10 +138,12 @@ final class TaskRun implements Round {
   @Override
   public LockedPlan open(Hosts hosts, Consent.Level level) throws InterruptedException {
     Changes changes =
-        plans.next(why -> {
-          suspension = Optional.of(why);
-          stop.request();
-        });
+        plans.next(
+            why -> {
+              suspension = Optional.of(why);
+              stop.request();
+            },
+            mustGrow);
     isPartial = changes.isPartial();
     lostSpare =
         plans.task().current().stream()
@@ -155,28 +152,13 @@ final class TaskRun implements Round {
                     && changes.unreachable().containsKey(new NodeName(change.to())))
             .map(Change::to)
             .findFirst();
-    ApplyChanges.Run run = cluster().changes(plans.hosts()).under(lock, changes, plans.context());
-    return new LockedPlan(
-        described(
-            new PreparedPlan(
-                plans.proposal(changes),
-                Map.of(),
-                (listeners, _) -> {
-                  start();
-                  return run.carryOut(listeners);
-                })),
-        run.stop(),
-        () -> {});
-  }
-
-  private PreparedPlan described(PreparedPlan plan) {
-    return plan.with(Map.of(PlanRunner.CHANGES, Change.describe(plans.task().changes())));
+    return plans.locked(lock, changes, this::start);
   }
 
   private void start() throws InterruptedException {
     if (!hasStarted) {
       // Planning can take minutes if it downloads a bundle.
-      requireCurrent();
+      plans.requireCurrent();
       update(logbook -> logbook.start(plans.task().changes(), plans.target().clock().instant()));
       hasStarted = true;
     }
@@ -244,7 +226,6 @@ final class TaskRun implements Round {
   }
 
   private Logbook update(UnaryOperator<Logbook> change) throws InterruptedException {
-    lock.ensureHeld();
-    return new LogbookStore(plans.hosts()).update(spec, change, plans.target().clock().instant());
+    return plans.update(lock, change);
   }
 }

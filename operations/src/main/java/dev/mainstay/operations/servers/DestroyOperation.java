@@ -6,6 +6,7 @@ import dev.mainstay.cluster.gate.Consent;
 import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.cluster.gate.LossGate;
 import dev.mainstay.cluster.gate.RemovalGate;
+import dev.mainstay.cluster.logbook.LogbookStore;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.Plan;
 import dev.mainstay.engine.StopSignal;
@@ -20,6 +21,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.VolumeBackupKeys;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.operations.run.Approval;
@@ -32,6 +34,7 @@ import dev.mainstay.operations.run.PreparedPlan;
 import dev.mainstay.operations.run.Proposal;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.run.RunResult;
+import dev.mainstay.ssh.Hosts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -88,12 +91,41 @@ public final class DestroyOperation implements Operation {
                 // The lock dies with the masters, so it can only show that no other run is active.
                 cluster.with(inventory.current(provided.file())).lock(hosts).close();
               }
-              return LockedPlan.withoutLock(PreparedPlan.running(proposal, ServerSteps::runner));
+              PreparedPlan plan = PreparedPlan.running(proposal, ServerSteps::runner);
+              return LockedPlan.withoutLock(
+                  new PreparedPlan(
+                      proposal,
+                      plan.facts(),
+                      (listeners, signal) -> {
+                        pauseAutopilot(hosts, inventory, observer);
+                        return plan.work().run(listeners, signal);
+                      }));
             });
     if (result.isDone()) {
       provided.forget();
     }
     return runner.result();
+  }
+
+  /** It would order servers that this plan does not know. */
+  private void pauseAutopilot(Hosts hosts, Inventory inventory, RunObserver observer)
+      throws InterruptedException {
+    if (inventory
+        .stored()
+        .filter(stored -> !stored.get(AutopilotKeys.AUTOPILOT).isOff())
+        .isPresent()) {
+      ClusterSpec spec = inventory.current(provided.file());
+      LogbookStore store = new LogbookStore(hosts);
+      LogbookStore.Reading reading = store.read(spec.masters());
+      // Without a majority, autopilot cannot act.
+      if (reading.hasMajorityOf(spec)) {
+        store.setPause(spec, reading, true, "destroy", provided.cluster().clock().instant());
+        observer.note(
+            Message.of(
+                "Autopilot is paused. If you keep the cluster, run %s.",
+                mainstay("autopilot resume")));
+      }
+    }
   }
 
   private Proposal proposal(Inventory inventory, Consent.Level level, Consumer<Message> notes)

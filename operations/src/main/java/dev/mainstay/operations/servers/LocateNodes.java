@@ -1,9 +1,19 @@
 package dev.mainstay.operations.servers;
 
+import dev.mainstay.cluster.logbook.Logbook;
+import dev.mainstay.cluster.logbook.LogbookCache;
+import dev.mainstay.cluster.logbook.LogbookStore;
+import dev.mainstay.cluster.logbook.LoggedSpec;
+import dev.mainstay.cluster.logbook.Pause;
+import dev.mainstay.features.autopilot.instance.Instance;
 import dev.mainstay.features.servers.ServerError;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.operations.run.ManagedCluster;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 
 /** Finds the nodes of a cluster with a provider, whose file has only their number. */
 public final class LocateNodes {
@@ -21,6 +31,26 @@ public final class LocateNodes {
    */
   public static ManagedCluster of(ManagedCluster cluster, Duration maxAge) {
     return ProvidedCluster.of(cluster).map(provided -> provided.located(maxAge)).orElse(cluster);
+  }
+
+  /**
+   * Lets a new instance on a master start from that master's logbook. Its cluster file may name
+   * only nodes that have been replaced, and the provider may be down.
+   */
+  public static void startFrom(ManagedCluster cluster, Instance instance) {
+    if (!Files.exists(cluster.home().autopilot())) {
+      instance
+          .logbook()
+          .filter(Logbook::exists)
+          .ifPresent(logbook -> {
+            ClusterSpec applied = LoggedSpec.decode(logbook);
+            ProvidedCluster.of(cluster)
+                .ifPresent(
+                    provided -> provided.learnFrom(applied, applied.get(NodeGroups.KEY).id()));
+            new LogbookCache(cluster.home())
+                .write(new LogbookStore.Reading(logbook, Pause.NONE, List.of(), false, List.of()));
+          });
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.mainstay.operations.servers;
 
+import dev.mainstay.cluster.gate.Loss;
 import dev.mainstay.cluster.nodes.remove.KnownLogins;
 import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.features.servers.Inventory;
@@ -17,6 +18,7 @@ import dev.mainstay.features.servers.logins.LoginSource;
 import dev.mainstay.features.servers.logins.ReadKeys;
 import dev.mainstay.features.servers.providers.LoadBalancer;
 import dev.mainstay.features.servers.providers.Provider;
+import dev.mainstay.features.servers.providers.Server;
 import dev.mainstay.features.servers.removal.ServerData;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
@@ -31,6 +33,7 @@ import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.ssh.Hosts;
 import dev.mainstay.ssh.KnownHosts;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Comparator;
@@ -143,6 +146,20 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
     return refresh(suspects, Optional.empty()).inventory();
   }
 
+  /** The last inventory of this machine, unless it is older than {@code maxAge}. */
+  public Inventory recentInventory(Duration maxAge) throws InterruptedException {
+    Remembered known = remembered();
+    return Math.abs(cluster.clock().millis() - known.at()) < maxAge.toMillis()
+        ? known.inventory()
+        : inventory(Set.of());
+  }
+
+  /** What is lost with {@code server}. */
+  public List<Loss> dataOn(Inventory inventory, Server server) throws InterruptedException {
+    return data(inventory, data -> data.on(List.of(server), _ -> Set.of()))
+        .getOrDefault(server.id(), List.of());
+  }
+
   /** Refuses unless the cluster is running and nothing in its inventory is in doubt. */
   public Inventory confirmedInventory() throws InterruptedException {
     Inventory inventory = inventory(Set.of());
@@ -190,6 +207,19 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
       }
     }
     return known.map(LoadBalancer::withUnknownHealth);
+  }
+
+  /** The monthly list price of the servers and the load balancer. */
+  public record Cost(BigDecimal monthly, String currency) {}
+
+  /** Empty if the provider is down, or does not give every price. */
+  public Optional<Cost> cost() throws InterruptedException {
+    Prices prices = pricesIfAvailable();
+    Inventory inventory = recentInventory(LocateNodes.WHILE_WATCHING);
+    return prices
+        .of(inventory)
+        .filter(_ -> inventory.doubt().isEmpty() && !prices.currency().isEmpty())
+        .map(monthly -> new Cost(monthly, prices.currency()));
   }
 
   /** For a caller that only shows them. */

@@ -229,6 +229,7 @@ record ReplaceServer(FindServerChanges finder, ServerSteps steps, Replacement re
         Set.of(
             StepReason.DESCRIPTION_DIFFERS,
             AutopilotReason.LOGBOOK_DIFFERS,
+            AutopilotReason.INSTANCE_DIFFERS,
             ServerReason.SERVER_UNWANTED);
     return Stream.concat(
             proposal.unreachable().stream().map(failure -> String.valueOf(failure.getMessage())),

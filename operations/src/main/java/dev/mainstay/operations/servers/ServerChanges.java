@@ -114,7 +114,7 @@ record ServerChanges(
         !request().replaced().isEmpty()
             || !wanted.departures().isEmpty()
             || file().get(NodeGroups.KEY).groups().stream()
-                .anyMatch(group -> members.stream().filter(group::has).count() != group.count());
+                .anyMatch(group -> !group.allows(members.stream().filter(group::has).count()));
     return Optional.of(inventory.refusal()).filter(_ -> differs);
   }
 

@@ -142,6 +142,8 @@ final class ScriptsTest {
           "checks/hosts/tunnel-mtu",
           "autopilot/run/read-heartbeat",
           "autopilot/alerts/roll",
+          "autopilot/instance/inspect",
+          "autopilot/scaling/await-unschedulable",
           "autopilot/run/send-heartbeat",
           "network/dns/restart",
           "network/wireguard/check",
@@ -247,7 +249,9 @@ final class ScriptsTest {
       String script = own(name);
       // receive.sh checks each part by itself: what arrived whole need not be sent again
       // containerd rejects a truncated image.
+      // An instance uses what it has received only after the last line.
       if (!name.endsWith("/stream-image")
+          && !name.equals("autopilot/instance/receive")
           && (script.contains("Standard input:") || script.contains("on standard input"))) {
         String first =
             script.lines().filter(line -> !line.startsWith("#")).findFirst().orElseThrow();

@@ -111,12 +111,6 @@ public record AutopilotApi(AutopilotStore store, Workspaces workspaces, AuditLog
     AutopilotSpec asked = spec.get(AutopilotKeys.AUTOPILOT);
     List<Cidr> ranges =
         asked.ranges().stream().filter(range -> store.allows(spec.name().value(), range)).toList();
-    AutopilotSpec allowed =
-        new AutopilotSpec(
-            asked.addresses().map(_ -> new AutopilotSpec.Addresses(ranges)),
-            asked.replace(),
-            asked.maintenance(),
-            asked.alerts());
-    return cluster.with(spec.with(AutopilotKeys.AUTOPILOT, allowed));
+    return cluster.with(spec.with(AutopilotKeys.AUTOPILOT, asked.searching(ranges)));
   }
 }

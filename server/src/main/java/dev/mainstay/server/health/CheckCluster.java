@@ -14,6 +14,7 @@ import dev.mainstay.operations.json.ProblemJson;
 import dev.mainstay.operations.json.StatusJson;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.run.SharedHistory;
+import dev.mainstay.operations.servers.ProvidedCluster;
 import dev.mainstay.operations.volumes.VolumeQueries;
 import dev.mainstay.server.clusters.Workspace;
 import dev.mainstay.server.clusters.Workspaces;
@@ -58,6 +59,7 @@ public record CheckCluster(
         workspace.saveAddresses();
         Optional<Instant> next = publish(name, start, check, Optional.of(status));
         readHistory(name, logins.cluster(), status);
+        recordSize(name, logins.cluster(), status);
         return next;
       } catch (Failure failure) {
         String why = workspace.describe(failure);
@@ -74,6 +76,21 @@ public record CheckCluster(
                 observations.volumes(name).map(last -> last.failed(last.hasBackups(), why))),
             Optional.empty());
       }
+    }
+  }
+
+  private void recordSize(String name, ManagedCluster cluster, ClusterStatus status)
+      throws InterruptedException {
+    SizeHistory sizes = new SizeHistory(observations.database());
+    Instant now = workspaces.clock().instant();
+    if (!status.isUnreachable() && sizes.isDue(name, status.nodes().size(), now)) {
+      Optional<ProvidedCluster> provided = ProvidedCluster.of(cluster);
+      sizes.add(
+          name,
+          new SizeHistory.Size(
+              now,
+              status.nodes().size(),
+              provided.isPresent() ? provided.get().cost() : Optional.empty()));
     }
   }
 

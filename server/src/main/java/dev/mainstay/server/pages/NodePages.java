@@ -3,6 +3,7 @@ package dev.mainstay.server.pages;
 import dev.mainstay.operations.json.LogsJson;
 import dev.mainstay.operations.json.ProblemJson;
 import dev.mainstay.server.health.RootCause;
+import dev.mainstay.server.health.SizeHistory;
 import dev.mainstay.server.http.Access;
 import dev.mainstay.server.http.Call;
 import dev.mainstay.server.http.Rejected;
@@ -11,6 +12,7 @@ import dev.mainstay.server.http.Routes;
 import dev.mainstay.server.nodes.NodeQueries;
 import dev.mainstay.server.nodes.NodeRow;
 import dev.mainstay.server.nodes.NodesApi;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,12 +23,13 @@ import java.util.stream.Stream;
  * The node table, and the page of each node. The browser loads the parts that need a host
  * afterwards.
  */
-public record NodePages(Templates templates, NodesApi nodes, NodeQueries queries) {
+public record NodePages(
+    Templates templates, NodesApi nodes, NodeQueries queries, SizeHistory sizes, Clock clock) {
   private static final String NODES = "/clusters/{cluster}/nodes";
   private static final Duration REFRESH = Duration.ofSeconds(10);
 
   /** The page around the table. */
-  public record TablePage(String filter, Live table) {}
+  public record TablePage(String filter, Live table, List<SizeChart> charts) {}
 
   /** One page of the table. */
   public record TableView(NodesApi.NodeList list, String filter, long skip) {
@@ -66,7 +69,13 @@ public record NodePages(Templates templates, NodesApi nodes, NodeQueries queries
     routes.page(
         NODES,
         Access.VIEWER,
-        templates.showing("nodes", call -> new TablePage(filter(call), table(call))));
+        templates.showing(
+            "nodes",
+            call ->
+                new TablePage(
+                    filter(call),
+                    table(call),
+                    SizeChart.of(sizes.of(call.cluster()), clock.instant()))));
     routes.page("/clusters/{cluster}/live/nodes", Access.VIEWER, templates.refreshing(this::table));
     routes.page(NODES + "/{node}", Access.VIEWER, this::node);
     routes.page(

@@ -22,7 +22,12 @@ public record AutopilotRuns(RunContext context) {
   /** Queues {@code task}, unless another run is active or {@code revision} is no longer current. */
   public Optional<Run> submit(String cluster, long revision, Task task) {
     Runs runs = context.runs();
-    if (Change.find(task.current(), Change.Kind.MOVE, Change.Kind.CATCH_UP, Change.Kind.REPLACE)
+    if (Change.find(
+                task.current(),
+                Change.Kind.MOVE,
+                Change.Kind.CATCH_UP,
+                Change.Kind.REPLACE,
+                Change.Kind.GROW)
             .isEmpty()
         && runs.unfinished().stream()
                 .filter(run -> run.request().kind() == RunKind.AUTOPILOT)

@@ -41,7 +41,7 @@ import org.sqlite.SQLiteJDBCLoader;
  */
 public final class Database implements AutoCloseable {
   /** The number of the last migration. */
-  static final int SCHEMA = 4;
+  static final int SCHEMA = 5;
 
   private final HikariDataSource pool;
   private final Jdbi jdbi;

@@ -13,8 +13,6 @@ import dev.mainstay.operations.run.Owner;
 import dev.mainstay.operations.run.PlanResult;
 import dev.mainstay.operations.servers.LocateNodes;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,9 +20,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "autopilot",
     description =
-        "Watch the cluster until stopped. Follow new addresses, replace dead nodes and install"
-            + " updates, as far as the applied configuration allows. Send alerts to the URLs in the"
-            + " cluster file.",
+        "Watch the cluster until stopped. Follow new addresses, replace dead nodes, scale groups"
+            + " and install updates, as far as the applied configuration allows. Send alerts to the"
+            + " URLs in the cluster file.",
     subcommands = {
       ControlCommands.Status.class,
       ControlCommands.Pause.class,
@@ -34,7 +32,8 @@ import picocli.CommandLine.Option;
     })
 public final class AutopilotCommand extends ClusterCommand {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
-  private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(2);
+  private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
+  private static final long IDLE_HEAP = 48L << 20;
 
   @Option(
       names = "--once",
@@ -52,12 +51,12 @@ public final class AutopilotCommand extends ClusterCommand {
   public Integer call() throws InterruptedException {
     ManagedCluster cluster = options.cluster(options.spec());
     AutopilotView view = new AutopilotView(session(), options.mode());
-    Optional<String> instance =
-        dryRun || once ? Optional.empty() : Optional.of(Owner.thisProcess(session().clock()));
-    try (AutopilotLoop loop = new AutopilotLoop(instance)) {
+    String name = Owner.thisProcess(session().clock());
+    try (AutopilotLoop loop =
+        new AutopilotLoop(dryRun || once ? Optional.empty() : Optional.of(name))) {
       return dryRun
           ? show(cluster, loop, view)
-          : once ? runOnce(cluster, loop, view) : watch(cluster, loop, view);
+          : once ? runOnce(cluster, loop, view) : watch(cluster, loop, view, name);
     }
   }
 
@@ -100,7 +99,7 @@ public final class AutopilotCommand extends ClusterCommand {
    * A signal does not wait for a running step, which may be the reboot of this very machine. Every
    * action resumes.
    */
-  private int watch(ManagedCluster first, AutopilotLoop loop, AutopilotView view)
+  private int watch(ManagedCluster first, AutopilotLoop loop, AutopilotView view, String name)
       throws InterruptedException {
     StopSignal stop = new StopSignal();
     Thread exit =
@@ -109,8 +108,7 @@ public final class AutopilotCommand extends ClusterCommand {
           Runtime.getRuntime().halt(ExitCode.DONE);
         });
     Runtime.getRuntime().addShutdownHook(exit);
-    AlertLoop alerts =
-        new AlertLoop(first, Owner.thisProcess(session().clock()), session().environment());
+    AlertLoop alerts = new AlertLoop(first, name, session().environment());
     Thread reporter = Thread.ofVirtual().name("alerts").start(() -> report(alerts, view));
     try {
       ManagedCluster cluster = first;
@@ -128,16 +126,26 @@ public final class AutopilotCommand extends ClusterCommand {
           view.failed(failure);
           alerts.failed(failure);
         }
-        Thread.sleep(
-            Collections.max(
-                List.of(SHORTEST_PAUSE, INTERVAL.minusNanos(System.nanoTime() - start))));
+        releaseMemory();
+        Thread.sleep(SHORTEST_PAUSE);
         cluster = readAgain(cluster);
         alerts.use(cluster);
+        loop.pause(INTERVAL.minusNanos(System.nanoTime() - start));
       }
       return ExitCode.DONE;
     } finally {
       reporter.interrupt();
       Runtime.getRuntime().removeShutdownHook(exit);
+    }
+  }
+
+  /**
+   * Otherwise the serial collector keeps the garbage of plans until the heap has its maximum size.
+   */
+  private static void releaseMemory() {
+    Runtime runtime = Runtime.getRuntime();
+    if (runtime.totalMemory() - runtime.freeMemory() > IDLE_HEAP) {
+      System.gc();
     }
   }
 

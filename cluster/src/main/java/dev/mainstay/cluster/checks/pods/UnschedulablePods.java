@@ -3,6 +3,8 @@ package dev.mainstay.cluster.checks.pods;
 import static dev.mainstay.cluster.api.Fields.text;
 
 import dev.mainstay.cluster.api.Fields;
+import dev.mainstay.controller.api.GoJson;
+import dev.mainstay.controller.api.Pod;
 import dev.mainstay.model.Problem;
 import java.time.Duration;
 import java.util.List;
@@ -22,23 +24,25 @@ final class UnschedulablePods {
   static List<Problem> problems(Optional<JsonNode> list, ApiClock clock) {
     boolean hasMore = list.filter(page -> !text(page, "/metadata/continue").isEmpty()).isPresent();
     return Fields.items(list)
-        .filter(
-            pod -> !Fields.isTerminating(pod) && text(pod, "/status/nominatedNodeName").isEmpty())
-        .filter(pod -> text(scheduled(pod), "/reason").equals("Unschedulable"))
-        .filter(pod -> clock.isOlder(text(scheduled(pod), "/lastTransitionTime"), IGNORED))
-        .collect(
-            Collectors.groupingBy(UnschedulablePods::workload, TreeMap::new, Collectors.toList()))
+        .map(pod -> GoJson.read(pod, Pod.class))
+        .filter(pod ->
+            pod.unschedulable()
+                .filter(since -> clock.isOlder(since.lastTransitionTime(), IGNORED))
+                .isPresent())
+        .collect(Collectors.groupingBy(Pod::workload, TreeMap::new, Collectors.toList()))
         .entrySet()
         .stream()
         .map(workload -> problem(workload.getKey(), workload.getValue(), hasMore))
         .toList();
   }
 
-  private static Problem problem(String workload, List<JsonNode> pods, boolean hasMore) {
-    JsonNode pod = pods.getFirst();
+  private static Problem problem(String workload, List<Pod> pods, boolean hasMore) {
+    Pod pod = pods.getFirst();
     // The rest only says that no other pod can make room.
     String why =
-        text(scheduled(pod), "/message")
+        pod.unschedulable()
+            .orElseThrow()
+            .message()
             .replaceFirst("(?s)[.,]? (no new claims to|preemption:).*", "");
     return Problem.warning(
         OutcomeError.PODS_UNSCHEDULABLE,
@@ -48,25 +52,6 @@ final class UnschedulablePods {
                 (hasMore ? "at least " : "") + pods.size() + (pods.size() == 1 ? " pod" : " pods"),
                 ClusterMessages.quote(why)),
         "Add a node that suits the pods, or change their requests and constraints. For details, run `kubectl -n %s describe pod %s`."
-            .formatted(Fields.namespace(pod), Fields.name(pod)));
-  }
-
-  private static JsonNode scheduled(JsonNode pod) {
-    return Fields.condition(pod, "PodScheduled");
-  }
-
-  /** The pods of a Deployment keep their workload through a rolling update. */
-  private static String workload(JsonNode pod) {
-    String hash = "-" + text(pod, "/metadata/labels/pod-template-hash");
-    String name =
-        pod.at("/metadata/ownerReferences")
-            .valueStream()
-            .filter(owner -> owner.path("controller").asBoolean(false))
-            .map(owner -> text(owner, "/name"))
-            .findFirst()
-            .orElse(Fields.name(pod));
-    return Fields.namespace(pod)
-        + "/"
-        + (name.endsWith(hash) ? name.substring(0, name.length() - hash.length()) : name);
+            .formatted(pod.metadata().namespace(), pod.metadata().name()));
   }
 }

@@ -16,6 +16,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.file.VolumeBackupKeys;
+import dev.mainstay.model.provider.NodeGroups;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,7 +43,7 @@ public record AddonArtifacts(ClusterSpec spec, ClusterFacts facts, Bundle bundle
   private boolean runsWorkloads(NodeSpec master) {
     // The built-in add-ons tolerate the masters' taint if no node is schedulable.
     if (master.isSchedulable()
-        || spec.nodes().stream().noneMatch(NodeSpec::isSchedulable)
+        || NodeGroups.leastSchedulable(spec) == 0
         || IngressSpec.of(spec).isServedBy(master, spec.nodes())
         || spec.addons().stream().anyMatch(AddonArtifacts::mayTolerate)) {
       return true;

@@ -13,5 +13,5 @@ remove_unused_runtime() {
   for service in node-failover volume-backup acme; do
     [ $service = "$1" ] || [ ! -e /etc/mainstay/$service.sh ] || return 0
   done
-  remove_archives controller java
+  [ -e /etc/systemd/system/mainstay-autopilot.service ] || remove_archives controller java
 }

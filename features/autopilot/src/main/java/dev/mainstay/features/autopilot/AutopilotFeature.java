@@ -52,7 +52,8 @@ import java.util.stream.Stream;
 
 /** Keeps the logbook current, and replaced machines out of the cluster. */
 public final class AutopilotFeature implements Feature {
-  private static final String PHASE = "cluster/autopilot";
+  /** The phase that stores the logbook. */
+  public static final String PHASE = "cluster/autopilot";
 
   @Override
   public Optional<Class<? extends Feature>> precedes() {

@@ -8,6 +8,7 @@ public enum AutopilotReason implements ClusterReason {
   LOGBOOK_DIFFERS,
   NODE_RETIRED,
   NODE_DEAD,
+  INSTANCE_DIFFERS,
   MAINTENANCE_DUE;
 
   @Override

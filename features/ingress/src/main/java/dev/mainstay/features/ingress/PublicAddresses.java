@@ -12,12 +12,17 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.provider.NodeGroups;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The addresses that DNS must have. All methods are pure. */
+/**
+ * The addresses that DNS must have. Those of scaled nodes never belong to them. All methods are
+ * pure.
+ */
 public final class PublicAddresses {
   private PublicAddresses() {}
 
@@ -28,7 +33,7 @@ public final class PublicAddresses {
         ingress.isExposedBy(Exposure.PROVIDER)
             ? spec.get(LoadBalancer.KEY).stream().flatMap(balancer -> balancer.addresses().stream())
             : ingress.servingAmong(spec.nodes()).stream()
-                .filter(NodeSpec::hasKnownAddress)
+                .filter(node -> node.hasKnownAddress() && !NodeGroups.isScaled(spec, node.name()))
                 .map(PublicAddresses::of);
     return all.map(PublicAddresses::canonical).distinct().sorted().toList();
   }
@@ -49,7 +54,12 @@ public final class PublicAddresses {
       return "";
     }
     List<String> domains =
-        IngressSpec.of(spec).https().map(IngressSpec.Https::domains).orElse(List.of("DOMAIN"));
+        IngressSpec.of(spec).https().map(IngressSpec.Https::domains).orElse(List.of());
+    if (domains.isEmpty()) {
+      return addresses.stream()
+          .sorted(Comparator.comparing(address -> address.contains(":")))
+          .collect(Collectors.joining(", ", "\nThe ingress listens at ", ""));
+    }
     return domains.stream()
         .flatMap(domain ->
             addresses.stream()
@@ -97,11 +107,13 @@ public final class PublicAddresses {
     }
     return warning(
         created.stream()
-            .filter(node -> ingress.isServedBy(node, spec.nodes()))
+            .filter(node ->
+                ingress.isServedBy(node, spec.nodes()) && !NodeGroups.isScaled(spec, node.name()))
             .map(node -> "the address of " + node.name())
             .toList(),
         ingress.servingAmong(spec.nodes()).stream()
-            .filter(node -> deleted.contains(node.name()))
+            .filter(
+                node -> deleted.contains(node.name()) && !NodeGroups.isScaled(spec, node.name()))
             .map(PublicAddresses::of)
             .toList());
   }

@@ -33,6 +33,14 @@ public record FirstBoot(
   private static final Pattern KEY = Pattern.compile("(?m)^ssh-ed25519 [A-Za-z0-9+/]{68}$");
   private static final List<String> LASTING = List.of(Labels.HOST_KEY);
 
+  /**
+   * Autopilot's timeout. A server that never boots must not keep the cluster locked against its
+   * owner.
+   */
+  public static Duration underLock(ServerPlan.Creation creation) {
+    return creation.begun().isPresent() ? Duration.ofSeconds(30) : TIMEOUT;
+  }
+
   /** The key with which Mainstay will log in to the servers of {@code group}. */
   public static String loginKey(Hosts hosts, NodeGroup group) {
     return hosts

@@ -158,6 +158,11 @@ public record Inventory(
     return servers.stream().filter(member::runsOn).findFirst();
   }
 
+  /** The server of a node of a group. */
+  public Optional<Server> serverOf(NodeSpec node) {
+    return serverOf(Member.of(node));
+  }
+
   public boolean hasMember(NodeName name) {
     return members.stream().map(Member::name).anyMatch(name::equals);
   }
@@ -203,7 +208,8 @@ public record Inventory(
         .isPresent();
   }
 
-  int lastOf(ClusterSpec file, NodeGroup group) {
+  /** The highest number that a node of {@code group} has had. */
+  public int lastOf(ClusterSpec file, NodeGroup group) {
     return Math.max(
         file.get(NodeGroups.KEY).lastNumbers().getOrDefault(group.name(), 0),
         last.getOrDefault(group.name(), 0));
@@ -253,7 +259,7 @@ public record Inventory(
                 Labels.isReady(server)
                     && (state != State.LOST || !unreachable.contains(Labels.node(server))))
             .sorted(Comparator.comparing(server -> server.hasState("off")))
-            .limit(group.count())
+            .limit(group.max())
             .map(Member::of)
             .forEach(nodes::add);
       }
@@ -290,13 +296,13 @@ public record Inventory(
     return stored.map(spec -> spec.get(NodeGroups.KEY)).orElse(NodeGroups.KEY.absent());
   }
 
-  /** The count that the group had at the last apply. */
+  /** The highest count that the group had at the last apply. */
   int appliedCount(NodeGroup group) {
     return applied().groups().stream()
         .filter(other -> other.name().equals(group.name()))
-        .mapToInt(NodeGroup::count)
+        .mapToInt(NodeGroup::max)
         .findFirst()
-        .orElse(group.count());
+        .orElse(group.max());
   }
 
   /**
@@ -311,14 +317,14 @@ public record Inventory(
     Map<String, PoolSpec> pools = new HashMap<>(file.pools());
     for (NodeGroup old : applied().groups()) {
       int staying =
-          (int) Math.min(old.count(), wanted.stream().map(Member::name).filter(old::has).count());
+          (int) Math.min(old.max(), wanted.stream().map(Member::name).filter(old::has).count());
       NodeGroup group = all.get(old.name());
-      if (group != null && staying > group.count()) {
-        all.put(old.name(), new NodeGroup(group.template(), staying));
-      } else if (group == null && wanted.stream().map(Member::name).anyMatch(old::has)) {
+      if (group != null) {
+        all.put(old.name(), group.holding(staying));
+      } else if (wanted.stream().map(Member::name).anyMatch(old::has)) {
         NodeSpec template = old.template();
         SshSpec login = file.masters().getFirst().ssh().ofAnotherHost();
-        all.put(old.name(), new NodeGroup(template.at(template.address(), login), staying));
+        all.put(old.name(), new NodeGroup(template, staying, staying).with(login));
         template
             .pool()
             .ifPresent(pool ->

@@ -31,6 +31,9 @@ public final class Labels {
   /** Set when its node has passed the removal gate and was drained. It never returns to service. */
   static final String LEAVING = "mainstay-leaving";
 
+  /** Set from autopilot's order for a scaled group until the node is in service. */
+  static final String JOINING = "mainstay-joining";
+
   private static final String KEY_TYPE = "ssh-ed25519 ";
 
   /** The bytes that precede the 32 of an Ed25519 key (RFC 8709). */
@@ -46,6 +49,10 @@ public final class Labels {
 
   public static NodeName node(Server server) {
     return new NodeName(server.label(NODE));
+  }
+
+  public static boolean isJoining(Server server) {
+    return !server.label(JOINING).isEmpty() && !isLeaving(server);
   }
 
   public static boolean isLeaving(Server server) {

@@ -68,7 +68,7 @@ public record OwnLoadBalancer(OwnServers servers) {
   private int targets() {
     return servers.file().get(NodeGroups.KEY).groups().stream()
             .filter(this::serves)
-            .mapToInt(NodeGroup::count)
+            .mapToInt(NodeGroup::max)
             .sum()
         + 1;
   }

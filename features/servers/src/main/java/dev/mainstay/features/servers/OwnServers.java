@@ -61,7 +61,8 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
   }
 
   /** Orders a server, unless it exists. It does not wait for its boot. */
-  public Server order(Creation creation, String loginKey) throws InterruptedException {
+  public Server order(Creation creation, String loginKey, List<String> otherKeys)
+      throws InterruptedException {
     if (creation.begun().isPresent()) {
       return current(creation.begun().get());
     }
@@ -71,27 +72,32 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
         UserData.of(
             firstKey,
             creation.group().template().ssh(),
-            Stream.concat(Stream.of(loginKey), file.get(NodeGroups.KEY).sshKeys().stream())
+            Stream.of(List.of(loginKey), otherKeys, file.get(NodeGroups.KEY).sshKeys())
+                .flatMap(List::stream)
                 .toList());
     for (Iterator<Offer> offers = creation.offers().iterator(); true; ) {
       Offer offer = offers.next();
       Map<String, String> labels =
-          Map.of(
-              Provider.CLUSTER,
-              file.name().value(),
-              Provider.ID,
-              clusterId,
-              Labels.NODE,
-              creation.name().value(),
-              Labels.PRICE,
-              offer
-                  .monthly()
-                  .map(price -> price.movePointRight(2).toBigInteger().toString())
-                  .orElse("none"),
-              Labels.MACHINE,
-              Labels.machine(offer.type(), offer.location(), image),
-              Labels.FIRST_KEY,
-              Labels.encode(firstKey.publicKey()));
+          new HashMap<>(
+              Map.of(
+                  Provider.CLUSTER,
+                  file.name().value(),
+                  Provider.ID,
+                  clusterId,
+                  Labels.NODE,
+                  creation.name().value(),
+                  Labels.PRICE,
+                  offer
+                      .monthly()
+                      .map(price -> price.movePointRight(2).toBigInteger().toString())
+                      .orElse("none"),
+                  Labels.MACHINE,
+                  Labels.machine(offer.type(), offer.location(), image),
+                  Labels.FIRST_KEY,
+                  Labels.encode(firstKey.publicKey())));
+      if (creation.isForLoad()) {
+        labels.put(Labels.JOINING, "true");
+      }
       try {
         return send(
             new ServerOrder(
@@ -205,6 +211,11 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
     }
     String id = NodeGroup.serverId(node);
     return server.isPresent() || (!id.isEmpty() && provider.get(id).isEmpty());
+  }
+
+  /** Records that the node of a server that was ordered for load is in service. */
+  public void markAsJoined(Server server) throws InterruptedException {
+    label(server, Labels.JOINING, "");
   }
 
   /** Records that the removal of the server's node cannot be undone any more. */

@@ -108,6 +108,8 @@ public final class PlanServers {
   public ServerPlan successorOf(NodeName dead, Set<NodeName> reserved) {
     NodeGroup group = NodeGroups.groupOf(file, dead).orElseThrow();
     takenNames.addAll(reserved);
+    List<Server> newcomers = usableNewcomers(group, reserved);
+    newcomers.removeIf(Labels::isJoining);
     List<Server> others =
         inventory.servers().stream()
             .filter(server ->
@@ -117,7 +119,7 @@ public final class PlanServers {
             .toList();
     return new ServerPlan(
         inventory.members(),
-        next(group, usableNewcomers(group, reserved), locations(others)).stream().toList(),
+        next(group, newcomers, locations(others)).stream().toList(),
         List.of(),
         List.of(),
         shortage,
@@ -144,7 +146,8 @@ public final class PlanServers {
         usableNewcomers(
             group, Stream.concat(removed.stream(), replaced.stream()).collect(Collectors.toSet()));
     List<String> locations = locations(members);
-    for (int size = members.size(); size < group.count(); size++) {
+    int wanted = wantedSize(group, members, newcomers, isOutdated);
+    for (int size = members.size(); size < wanted; size++) {
       Optional<Creation> next = next(group, newcomers, locations);
       isShort |= next.isEmpty();
       next.flatMap(Creation::begun).ifPresent(kept::add);
@@ -164,11 +167,38 @@ public final class PlanServers {
     }
   }
 
-  /** Removes servers from {@code members} until the group has its count. */
+  /**
+   * A scaled group keeps its size, and takes the ready servers that autopilot has ordered. A new
+   * one gets one node, which proves that it can join and shows autopilot its resources. That node
+   * also takes the group's volumes in a rebuild.
+   */
+  private int wantedSize(
+      NodeGroup group, List<Server> members, List<Server> newcomers, Predicate<Server> isOutdated) {
+    if (!group.isScaled()) {
+      return group.count();
+    }
+    newcomers.sort(Comparator.comparing(server -> !Labels.isReady(server)));
+    long additional =
+        newcomers.stream().filter(Labels::isReady).count()
+            - members.stream().filter(isOutdated).count();
+    boolean isNew =
+        inventory.lastOf(file, group) == 0 || inventory.state() != Inventory.State.RUNNING;
+    return Math.clamp(
+        members.size() + Math.max(0, additional),
+        Math.max(group.count(), isNew ? 1 : 0),
+        group.max());
+  }
+
+  /**
+   * Removes servers from {@code members} until the group allows their number, and those that are
+   * named if it can.
+   */
   private void shrink(
       NodeGroup group, List<Server> members, Set<NodeName> removed, Predicate<Server> isOutdated) {
     ToIntFunction<Server> number = server -> group.numberOf(Labels.node(server));
-    while (members.size() > group.count()) {
+    while (members.size() > group.max()
+        || (members.size() > group.count()
+            && members.stream().map(Labels::node).anyMatch(removed::contains))) {
       // Only an interrupted replacement leaves more members than the count that was applied.
       Predicate<Server> isReplaced =
           isOutdated.and(_ -> members.size() > inventory.appliedCount(group));
@@ -252,15 +282,12 @@ public final class PlanServers {
     if (!newcomers.isEmpty()) {
       Server server = newcomers.removeFirst();
       used.add(server.location());
-      return Optional.of(new Creation(Labels.node(server), group, Optional.of(server), List.of()));
+      return Optional.of(
+          new Creation(Labels.node(server), group, Optional.of(server), List.of(), false));
     }
     MachineSpec machine = NodeGroups.machineOf(file, group);
     List<Offer> offers =
-        machine.types().stream()
-            .flatMap(type ->
-                machine.locations().stream()
-                    .flatMap(location -> prices.find(type, location).stream()))
-            .filter(Offer::isAvailable)
+        prices.available(machine).stream()
             .sorted(Comparator.comparingInt(offer -> Collections.frequency(used, offer.location())))
             .toList();
     if (offers.isEmpty()) {
@@ -281,7 +308,8 @@ public final class PlanServers {
     while (!takenNames.add(group.nodeName(number))) {
       number++;
     }
-    return Optional.of(new Creation(group.nodeName(number), group, Optional.empty(), offers));
+    return Optional.of(
+        new Creation(group.nodeName(number), group, Optional.empty(), offers, false));
   }
 
   private List<String> available(Function<Offer, String> property) {

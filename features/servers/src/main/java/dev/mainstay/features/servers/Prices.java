@@ -1,6 +1,7 @@
 package dev.mainstay.features.servers;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.mainstay.features.servers.providers.LoadBalancer;
 import dev.mainstay.features.servers.providers.Offer;
 import dev.mainstay.features.servers.providers.Provider;
 import dev.mainstay.features.servers.providers.Server;
@@ -52,6 +53,27 @@ public record Prices(List<Offer> offers, @JsonIgnore Optional<Offer> newBalancer
         .toList();
   }
 
+  /**
+   * What can be ordered for {@code machine}, in the order of its types and then of its locations.
+   */
+  public List<Offer> available(MachineSpec machine) {
+    return machine.types().stream()
+        .flatMap(
+            type -> machine.locations().stream().flatMap(location -> find(type, location).stream()))
+        .filter(Offer::isAvailable)
+        .toList();
+  }
+
+  /**
+   * The monthly list price of everything in {@code inventory}; empty if a part of it is unknown.
+   */
+  public Optional<BigDecimal> of(Inventory inventory) {
+    return sum(
+        Stream.concat(
+            inventory.servers().stream().map(this::of),
+            inventory.balancer().stream().map(LoadBalancer::monthly)));
+  }
+
   Optional<Offer> find(String type, String location) {
     return offers.stream()
         .filter(offer -> offer.type().equals(type) && offer.location().equals(location))
@@ -76,7 +98,7 @@ public record Prices(List<Offer> offers, @JsonIgnore Optional<Offer> newBalancer
         .map(sum -> sum.setScale(2, RoundingMode.HALF_UP));
   }
 
-  String currency() {
+  public String currency() {
     return offers.stream().map(Offer::currency).findFirst().orElse("");
   }
 

@@ -12,7 +12,6 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** The warnings about a cluster's servers. */
@@ -67,8 +66,7 @@ public record ServerHealth(ClusterSpec file, Inventory inventory) {
                 Message.of("Run %s to replace the node.", mainstay("apply"))));
       }
     }
-    ServerPlan unchanged = ServerPlan.ofMembers(file, inventory, Set.of());
-    aboveLimit(unchanged.summary(inventory, prices).before(), prices).ifPresent(problems::add);
+    aboveLimit(prices.of(inventory), prices).ifPresent(problems::add);
     return problems;
   }
 

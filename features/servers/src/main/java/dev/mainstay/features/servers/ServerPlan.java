@@ -38,9 +38,14 @@ public record ServerPlan(
    *
    * @param begun the server of an interrupted run
    * @param offers in the order in which they are tried; empty if it is begun
+   * @param isForLoad whether autopilot orders it for pods without a node
    */
   public record Creation(
-      NodeName name, NodeGroup group, Optional<Server> begun, List<Offer> offers) {
+      NodeName name,
+      NodeGroup group,
+      Optional<Server> begun,
+      List<Offer> offers,
+      boolean isForLoad) {
     /** Keeps the offers that cost at most {@code slack} more than the first choice. */
     private Creation within(BigDecimal slack) {
       Predicate<BigDecimal> isAffordable =
@@ -49,7 +54,7 @@ public record ServerPlan(
           offers.stream()
               .filter(offer -> offer.monthly().filter(isAffordable).isPresent())
               .toList();
-      return new Creation(name, group, begun, affordable);
+      return new Creation(name, group, begun, affordable, isForLoad);
     }
   }
 
@@ -166,10 +171,7 @@ public record ServerPlan(
     return new Summary(
         orders().stream().map(order -> order.name().value()).toList(),
         deleted.stream().map(server -> server.label(Labels.NODE)).toList(),
-        Prices.sum(
-            Stream.concat(
-                inventory.servers().stream().map(prices::of),
-                inventory.balancer().stream().map(LoadBalancer::monthly))),
+        prices.of(inventory),
         Prices.sum(
             Stream.of(
                     inventory.servers().stream()

@@ -84,7 +84,11 @@ public record ServerSteps(OwnServers servers, Prices prices) {
               "wait for cloud-init, and replace the first SSH host key",
               Set.of(id),
               (progress, stop) -> {
-                new FirstBoot(servers, connect, FirstBoot.TIMEOUT, stop)
+                new FirstBoot(
+                        servers,
+                        connect,
+                        creation.isForLoad() ? FirstBoot.underLock(creation) : FirstBoot.TIMEOUT,
+                        stop)
                     .finish(Objects.requireNonNull(ordered.get()), progress);
                 return true;
               }));
@@ -145,7 +149,8 @@ public record ServerSteps(OwnServers servers, Prices prices) {
   private Server order(Creation creation, Supplier<Hosts> connect, Progress progress)
       throws InterruptedException {
     try (Hosts hosts = connect.get()) {
-      Server server = servers.order(creation, FirstBoot.loginKey(hosts, creation.group()));
+      Server server =
+          servers.order(creation, FirstBoot.loginKey(hosts, creation.group()), hosts.peerKeys());
       if (creation.begun().isEmpty()
           && !prices
               .find(server.type(), server.location())

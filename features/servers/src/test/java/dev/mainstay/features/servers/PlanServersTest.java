@@ -224,4 +224,38 @@ final class PlanServersTest {
     members.add(Member.of(create(4, "b", "new")));
     assertThat(plan.get().deletions()).extracting(Server::name).containsExactly("m2");
   }
+
+  private static ClusterSpec scaled(int min, int max) {
+    return file(
+        "old",
+        "masters: {boss: 192.0.2.1}\nworkers: {m: {count: {min: %d, max: %d}}}"
+            .formatted(min, max));
+  }
+
+  @Test
+  void aScaledGroupKeepsItsSizeWithinItsRange() {
+    running("a", "b", "c");
+    assertThat(plan(scaled(0, 5)).isEmpty()).isTrue();
+    assertThat(plan(scaled(4, 5)).orders()).hasSize(1);
+    assertThat(plan(scaled(0, 2)).deletions()).extracting(Server::name).containsExactly("m3");
+    assertThat(plan(scaled(2, 5), "m1", "m2").deletions())
+        .extracting(Server::name)
+        .containsExactly("m2");
+  }
+
+  @Test
+  void onlyANewScaledGroupGetsAFirstNode() {
+    assertThat(plan(scaled(0, 5)).orders()).hasSize(1);
+    last = 1;
+    assertThat(plan(scaled(0, 5)).isEmpty()).isTrue();
+  }
+
+  /** The stored configuration is older than the servers after a restore of etcd. */
+  @Test
+  void aScaledGroupTakesItsReadyServers() {
+    running("a");
+    create(2, "b", "old");
+    assertThat(plan(scaled(0, 5)).members()).hasSize(2);
+    assertThat(plan(scaled(0, 5)).isEmpty()).isTrue();
+  }
 }

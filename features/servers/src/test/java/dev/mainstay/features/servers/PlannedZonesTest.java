@@ -67,7 +67,8 @@ final class PlannedZonesTest {
         new NodeName(name),
         file.get(NodeGroups.KEY).groups().getFirst(),
         Optional.empty(),
-        List.of(new Offer("t", location, Optional.empty(), "", true, true)));
+        List.of(new Offer("t", location, Optional.empty(), "", true, true)),
+        false);
   }
 
   private List<Problem> plan(List<Creation> creations, List<Replacement> replacements) {

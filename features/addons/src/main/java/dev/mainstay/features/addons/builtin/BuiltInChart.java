@@ -8,9 +8,9 @@ import dev.mainstay.model.BuiltInAddon;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.IngressSpec;
-import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.file.FailoverKeys;
 import dev.mainstay.model.file.VolumeBackupKeys;
+import dev.mainstay.model.provider.NodeGroups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -40,7 +40,7 @@ public record BuiltInChart(Map<String, String> files, String values, String prer
       AddonSource.BuiltIn source, ClusterSpec spec, AddonSupply.PackContents pack)
       throws IOException {
     BuiltInAddon addon = source.addon();
-    long schedulable = spec.nodes().stream().filter(NodeSpec::isSchedulable).count();
+    long schedulable = NodeGroups.leastSchedulable(spec);
     Map<String, Object> values = new TreeMap<>();
     values.put("images", new TreeMap<>(pack.images()));
     if (schedulable == 0) {

@@ -1,6 +1,7 @@
 # Stops managing this node. Everything that the cluster needs to run stays. $1: its role.
-# Needs: kubeadm/plain certificates/recovery-token clients failover/remove leftovers network/firewall/remove ownership proxy step-lock units hosts/remove-volume-backup hosts/remove-volume-cleanup
+# Needs: kubeadm/plain certificates/recovery-token clients failover/remove leftovers network/firewall/remove ownership proxy step-lock units hosts/remove-autopilot hosts/remove-volume-backup hosts/remove-volume-cleanup
 one_at_a_time
+remove_autopilot
 [ "$1" != master ] || kubectl_here --request-timeout 20s -n kube-system delete configmap mainstay --ignore-not-found > /dev/null
 for name in etcd-backup renewal defrag metrics repair shutdown; do
   stop_units "mainstay-$name".{timer,service}

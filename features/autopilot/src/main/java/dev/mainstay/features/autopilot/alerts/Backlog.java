@@ -156,7 +156,9 @@ final class Backlog {
   private Optional<Notice> action(Findings findings, Ledger ledger) {
     return findings.history().stream()
         .filter(entry ->
-            entry.outcome() == Entry.Outcome.DONE && entry.at().isAfter(ledger.actionsUntil()))
+            entry.outcome() == Entry.Outcome.DONE
+                && !Change.scales(entry.changes())
+                && entry.at().isAfter(ledger.actionsUntil()))
         .findFirst()
         .map(entry ->
             new Notice(

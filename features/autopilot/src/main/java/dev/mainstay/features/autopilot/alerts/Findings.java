@@ -52,7 +52,7 @@ public record Findings(
         .forEach((root, consequences) -> {
           boolean isError = root.isError() || consequences.stream().anyMatch(Problem::isError);
           // A webhook that receives an alert about alerts already works.
-          if (!(root.code() instanceof AlertError)) {
+          if (!(root.code() instanceof AlertError) && !root.code().isRoutine()) {
             add(alerts, Alert.of(root, causes.outage(root), isError, Alert.DEGRADED));
           }
           consequences.forEach(

@@ -8,6 +8,7 @@ import dev.mainstay.cluster.logbook.Logbook;
 import dev.mainstay.features.autopilot.AutopilotError;
 import dev.mainstay.features.autopilot.replacement.Outlook;
 import dev.mainstay.features.autopilot.replacement.Replacements;
+import dev.mainstay.features.autopilot.scaling.Scaler;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
@@ -33,8 +34,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Mutable: chooses at most one action. An unfinished one comes first, then addresses, a replacement
- * and maintenance.
+ * Mutable: chooses at most one action. An unfinished one comes first, then addresses, a
+ * replacement, scaling and maintenance.
  */
 public final class Decide {
   static final int MOVES_PER_HOUR = 12;
@@ -97,7 +98,15 @@ public final class Decide {
       return resumed.isEmpty() ? replacements : resumed;
     }
     if (!logbook.pending().isEmpty()) {
-      return resume(moves, replacements);
+      // An upgrade may wait for days until its next window.
+      boolean mayGrow =
+          moves.isEmpty()
+              && replacements.isEmpty()
+              && logbook.pending().stream().allMatch(change -> change.kind() == Kind.UPGRADE);
+      List<Change> growth = mayGrow ? scaling().growth() : List.of();
+      return growth.isEmpty()
+          ? resume(moves, replacements)
+          : Stream.concat(logbook.pending().stream(), growth.stream()).toList();
     }
     if (!moves.isEmpty()) {
       return limited(moves);
@@ -109,13 +118,24 @@ public final class Decide {
     if (!behind.isEmpty()) {
       return limited(behind);
     }
-    if (logbook.halt() != Logbook.Halt.NONE) {
-      return List.of();
+    Scaler.Needs needs = scaling();
+    if (!needs.growth().isEmpty() || logbook.halt() != Logbook.Halt.NONE) {
+      return needs.growth();
     }
     boolean isComplete =
         spec.nodes().stream().noneMatch(node -> presence.missing().contains(node.name()));
+    // An unneeded node needs no maintenance.
+    if (isComplete && !needs.removal().isEmpty()) {
+      return needs.removal();
+    }
     List<Change> spare = isComplete ? outdatedSpare() : List.of();
     return spare.isEmpty() ? maintenance() : spare;
+  }
+
+  private Scaler.Needs scaling() throws InterruptedException {
+    Scaler.Needs needs = seen.scaling();
+    alerts.addAll(needs.alerts());
+    return needs;
   }
 
   /** A spare that has not been prepared since autopilot's last upgrade. */

@@ -2,6 +2,7 @@ package dev.mainstay.features.autopilot.policy;
 
 import dev.mainstay.cluster.discovery.FindNodes;
 import dev.mainstay.features.autopilot.replacement.Evidence;
+import dev.mainstay.features.autopilot.scaling.Scaler;
 import dev.mainstay.model.KubernetesVersion;
 import java.util.Optional;
 
@@ -28,4 +29,7 @@ public interface Observations {
   Optional<String> whyIncomplete() throws InterruptedException;
 
   KubernetesVersion newestPatch() throws InterruptedException;
+
+  /** What the scaled groups need. */
+  Scaler.Needs scaling() throws InterruptedException;
 }

@@ -25,15 +25,19 @@ import dev.mainstay.engine.Reason;
 import dev.mainstay.engine.Step;
 import dev.mainstay.features.autopilot.AutopilotError;
 import dev.mainstay.features.autopilot.AutopilotReason;
+import dev.mainstay.features.servers.ServerReason;
 import dev.mainstay.model.CertificateSpec;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.autopilot.Change.Kind;
+import dev.mainstay.model.provider.NodeGroups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Says which steps the plan for {@code changes} may contain. Any other step needs a person. */
@@ -51,7 +55,9 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
 
   /** The plan that may run. Throws {@link Failure.Refused} if {@code plan} does more. */
   public Plan<Action> check(Plan<Action> plan) {
-    Plan<Action> needed = plan.without(step -> !allows(step) && canWait(step));
+    Set<String> halfScaled = halfScaled(plan);
+    Plan<Action> needed =
+        plan.without(step -> halfScaled.contains(step.node()) || (!allows(step) && canWait(step)));
     List<String> others =
         needed.steps().stream()
             .filter(step -> !allows(step))
@@ -66,6 +72,24 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
           Message.of("Review them with %s, then run %s.", mainstay("plan"), mainstay("apply")));
     }
     return needed;
+  }
+
+  /**
+   * The nodes that an earlier scaling action has added or removed in part. They must hold up no
+   * other action.
+   */
+  private Set<String> halfScaled(Plan<Action> plan) {
+    Set<Reason> reasons =
+        Set.of(StepReason.NODE_MISSING, StepReason.JOIN_UNFINISHED, StepReason.NODE_UNWANTED);
+    return plan.steps().stream()
+        .filter(step -> reasons.contains(step.reason()) && NodeName.isValid(step.node()))
+        .filter(step ->
+            NodeGroups.isScaled(spec, new NodeName(step.node()))
+                && !Change.adds(changes, step.node())
+                && !concerns(step, Kind.SHRINK)
+                && !concerns(step, Kind.REPLACE))
+        .map(Step::node)
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -93,7 +117,7 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
   /** A master may be about to get a script that needs a new node controller. */
   private boolean isNeededDelivery(Step<Action> step) {
     return step.reason() == StepReason.ARTIFACTS_MISSING
-        && (Change.usesSpare(changes, step.node())
+        && (Change.adds(changes, step.node())
             || spec.masters().stream()
                 .anyMatch(master -> master.name().value().equals(step.node())));
   }
@@ -145,8 +169,13 @@ public record StepPolicy(ClusterSpec spec, List<Change> changes) {
   }
 
   private boolean allows(Step<Action> step) {
-    if (Change.usesSpare(changes, step.node())) {
+    if (Change.adds(changes, step.node())) {
       return step.reason() != StepReason.CLUSTER_MISSING;
+    }
+    if (concerns(step, Kind.SHRINK)
+        && (step.reason() == StepReason.NODE_UNWANTED
+            || step.reason() == ServerReason.SERVER_UNWANTED)) {
+      return true;
     }
     Autonomy autonomy =
         step.reason() instanceof ClusterReason reason ? reason.autonomy() : Autonomy.NEVER;

@@ -6,6 +6,7 @@ import dev.mainstay.cluster.logbook.LoggedSpec;
 import dev.mainstay.cluster.logbook.OutdatedFile;
 import dev.mainstay.cluster.observe.EffectiveSpec;
 import dev.mainstay.cluster.remote.HostFile;
+import dev.mainstay.features.servers.Member;
 import dev.mainstay.features.servers.providers.LoadBalancer;
 import dev.mainstay.model.AddonSpec;
 import dev.mainstay.model.ClusterFileError;
@@ -20,11 +21,13 @@ import dev.mainstay.model.SshSpec;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.ClusterFileText;
+import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.model.provider.Placement;
 import dev.mainstay.model.storage.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,16 +51,28 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
   public static Logbook withSpare(Logbook logbook, NodeSpec spare) {
     ClusterSpec spec = LoggedSpec.decode(logbook);
     NodeSpec plain = new NodeSpec(spare.name(), Role.WORKER, spare.address(), spare.ssh());
-    return new Logbook(
-        logbook.sequence(),
-        new Logbook.Applied(
-            ClusterFileText.of(
-                spec.withSpares(Stream.concat(spec.spares().stream(), Stream.of(plain)).toList())),
-            logbook.applied().inputs()),
-        logbook.entries(),
-        logbook.retired(),
-        logbook.updated(),
-        logbook.halt());
+    return logbook.applying(
+        ClusterFileText.of(
+            spec.withSpares(Stream.concat(spec.spares().stream(), Stream.of(plain)).toList())));
+  }
+
+  /**
+   * {@code logbook} after the servers in {@code joining} and the node in {@code changes} have
+   * joined or left.
+   */
+  public static Logbook scaled(Logbook logbook, List<Change> changes, List<Member> joining) {
+    // The numbers of the nodes that leave are never used again.
+    ClusterSpec spec = LoggedSpec.decode(logbook);
+    spec = spec.with(NodeGroups.KEY, NodeGroups.joined(spec));
+    List<NodeSpec> nodes = new ArrayList<>(spec.nodes());
+    nodes.removeIf(
+        node -> changes.contains(new Change(Change.Kind.SHRINK, node.name().value(), "", "")));
+    for (Member member : joining) {
+      if (spec.node(member.name()).isEmpty()) {
+        nodes.add(member.in(spec));
+      }
+    }
+    return logbook.applying(ClusterFileText.of(spec.withNodes(nodes)));
   }
 
   private static String inputs(ClusterSpec spec) {
@@ -148,7 +163,8 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
     return machine.at(machine.address(), login.withHostKey(machine.ssh().hostKey()));
   }
 
-  private static Failure pendingEdit(String what) {
+  /** The failure if an edit of the cluster file has taken away {@code what} autopilot needs. */
+  public static Failure pendingEdit(String what) {
     return new Failure.Refused(
         LogbookError.AUTOPILOT_PENDING_EDIT,
         what + " differs from what was applied, and the cluster has no copy of its local files",

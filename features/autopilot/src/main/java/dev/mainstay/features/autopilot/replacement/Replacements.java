@@ -263,7 +263,7 @@ public final class Replacements {
     // A spare that was lost before it has joined continues a replacement that is already counted.
     boolean isLostSpare =
         api.node(spec.kubernetesName(node)).isEmpty()
-            && Change.usesSpare(logbook.pending(), node.name().value());
+            && Change.adds(logbook.pending(), node.name().value());
     if (!isLostSpare
         && replacedToday(node.role())
             >= (node.isMaster() ? limits.mastersPerDay() : limits.perDay())) {

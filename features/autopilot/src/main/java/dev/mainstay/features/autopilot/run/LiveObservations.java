@@ -10,6 +10,7 @@ import dev.mainstay.features.autopilot.policy.Observations;
 import dev.mainstay.features.autopilot.replacement.AppliedSpec;
 import dev.mainstay.features.autopilot.replacement.Evidence;
 import dev.mainstay.features.autopilot.replacement.KnownAbsent;
+import dev.mainstay.features.autopilot.scaling.Scaler;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
 import dev.mainstay.model.NodeName;
@@ -28,6 +29,7 @@ public final class LiveObservations implements Observations {
   private final ClusterSpec file;
   private final Searches searches;
   private final FanOut.Task<KubernetesVersion, KubernetesVersion> patches;
+  private final FanOut.Task<Hosts, Scaler.Needs> scaling;
   private final Clock clock;
   private final Evidence evidence;
   private Optional<FindNodes.Found> found;
@@ -39,7 +41,9 @@ public final class LiveObservations implements Observations {
       ClusterSpec file,
       Searches searches,
       FanOut.Task<KubernetesVersion, KubernetesVersion> patches,
+      FanOut.Task<Hosts, Scaler.Needs> scaling,
       Clock clock) {
+    this.scaling = scaling;
     this.hosts = hosts;
     this.present = new KnownAbsent(hosts, cluster.presence().missing());
     this.cluster = cluster;
@@ -109,6 +113,11 @@ public final class LiveObservations implements Observations {
   @Override
   public KubernetesVersion newestPatch() throws InterruptedException {
     return patches.apply(cluster.spec().kubernetes());
+  }
+
+  @Override
+  public Scaler.Needs scaling() throws InterruptedException {
+    return scaling.apply(present);
   }
 
   private ClusterSpec applied() {

@@ -36,8 +36,9 @@ import java.util.stream.Stream;
  * cluster's health and cordons that are not Mainstay's.
  *
  * @param suspend stops the run for a reason
+ * @param mustGrow whether pods wait for a node that autopilot would order
  */
-public record MaintenanceGates(Window window, Consumer<String> suspend) {
+public record MaintenanceGates(Window window, Consumer<String> suspend, Wait.Condition mustGrow) {
   /** The previous node may need this long to become Ready. */
   private static final Duration SETTLE = Duration.ofMinutes(2);
 
@@ -124,6 +125,8 @@ public record MaintenanceGates(Window window, Consumer<String> suspend) {
       suspend.accept("autopilot was paused");
     } else if (window.openSince(context.observe().clock().instant()).isEmpty()) {
       suspend.accept("the maintenance window has ended");
+    } else if (guarded.reason() == StepReason.VERSION_DIFFERS && mustGrow.holds()) {
+      suspend.accept("pods are waiting for a new node");
     } else {
       problem
           .or(() -> reading.failures().stream().map(Failure::text).findFirst())

@@ -9,6 +9,7 @@ import dev.mainstay.cluster.facts.HostFacts;
 import dev.mainstay.cluster.facts.Stage;
 import dev.mainstay.cluster.fixture.FakeHost;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.cluster.fixture.Groups;
 import dev.mainstay.cluster.fixture.Plans;
 import dev.mainstay.cluster.fixture.Samples;
 import dev.mainstay.cluster.observe.ClusterApi;
@@ -17,10 +18,13 @@ import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.cluster.plan.StepReason;
 import dev.mainstay.cluster.plan.Steps;
 import dev.mainstay.cluster.steps.VerifyCluster;
+import dev.mainstay.engine.Disruption;
 import dev.mainstay.engine.Phase;
 import dev.mainstay.engine.Plan;
+import dev.mainstay.engine.Reason;
 import dev.mainstay.engine.Step;
 import dev.mainstay.features.autopilot.run.MaintenanceGates;
+import dev.mainstay.features.volumes.VolumeReason;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
@@ -40,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,7 +160,7 @@ final class StepPolicyTest {
   @Test
   void anUpgradeTakesABackupAndThenChecksTheWindowBeforeEachNode() {
     Plan<Action> plan =
-        new MaintenanceGates(Window.parse("01:00-02:00 UTC").orElseThrow(), _ -> {})
+        new MaintenanceGates(Window.parse("01:00-02:00 UTC").orElseThrow(), _ -> {}, () -> false)
             .addTo(plan(Change.apply(List.of(UPGRADE), APPLIED)));
     List<String> nodes =
         plan.steps().stream().filter(MaintenanceGates::guards).map(Step::id).toList();
@@ -252,5 +257,50 @@ final class StepPolicyTest {
     assertThat(Plans.ids(plan)).contains("masters/join/s2");
     assertThat(List.of("m2", "m4"))
         .allMatch(dead -> Plans.waits(plan, "masters/join/s1", "masters/remove/" + dead));
+  }
+
+  @Test
+  void aRemovalAllowsOnlyItsOwnNodeAndAHalfScaledNodeHoldsUpNothing() {
+    ClusterSpec spec =
+        Groups.spec("", "masters: 1\nworkers: {app: {count: {max: 9}}, db: {count: 1}}");
+    Function<Map<String, Reason>, Plan<Action>> plan =
+        reasons ->
+            new Plan<>(
+                List.of(
+                    new Phase<>(
+                        "nodes",
+                        "",
+                        reasons.entrySet().stream()
+                            .map(one ->
+                                new Step<Action>(
+                                    one.getKey(),
+                                    one.getKey(),
+                                    one.getValue(),
+                                    "",
+                                    Disruption.NODE,
+                                    Set.of(),
+                                    new Action.Verify()))
+                            .toList())));
+    StepPolicy policy =
+        new StepPolicy(spec, List.of(new Change(Change.Kind.SHRINK, "app1", "", "")));
+    assertThat(
+            Plans.ids(
+                policy.check(
+                    plan.apply(
+                        Map.of(
+                            "app1",
+                            StepReason.NODE_UNWANTED,
+                            "app2",
+                            StepReason.NODE_UNWANTED,
+                            "app3",
+                            StepReason.JOIN_UNFINISHED)))))
+        .containsExactly("app1");
+    for (Map<String, Reason> other :
+        List.<Map<String, Reason>>of(
+            Map.of("db1", StepReason.NODE_UNWANTED),
+            Map.of("app1", VolumeReason.VOLUME_ON_LEAVING_NODE))) {
+      assertThatThrownBy(() -> policy.check(plan.apply(other)))
+          .hasMessageContaining("need a person");
+    }
   }
 }

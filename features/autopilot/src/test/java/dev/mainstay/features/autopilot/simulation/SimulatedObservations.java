@@ -12,6 +12,7 @@ import dev.mainstay.controller.report.NodeReport;
 import dev.mainstay.controller.report.Report;
 import dev.mainstay.features.autopilot.policy.Observations;
 import dev.mainstay.features.autopilot.replacement.Evidence;
+import dev.mainstay.features.autopilot.scaling.Scaler;
 import dev.mainstay.model.Address;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.KubernetesVersion;
@@ -211,5 +212,10 @@ record SimulatedObservations(World world, ClusterSpec spec) implements Observati
   @Override
   public KubernetesVersion newestPatch() {
     return NEWEST;
+  }
+
+  @Override
+  public Scaler.Needs scaling() {
+    return Scaler.Needs.NONE;
   }
 }

@@ -92,7 +92,9 @@ final class World {
                                 AutopilotSpec.Maintenance.DEFAULT_RELEASE_AGE,
                                 AutopilotSpec.Maintenance.DEFAULT_DRAIN_TIMEOUT))
                         .filter(_ -> setup.hasMaintenance()),
-                    AutopilotSpec.Alerts.NONE));
+                    Optional.empty(),
+                    AutopilotSpec.Alerts.NONE,
+                    false));
     for (NodeSpec node : wired.machines()) {
       String zone = setup.zones() > 0 ? "zone-" + machines.size() % setup.zones() : "";
       machines.put(

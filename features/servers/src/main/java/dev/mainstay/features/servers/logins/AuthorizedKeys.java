@@ -93,7 +93,8 @@ record AuthorizedKeys(String content, List<String> userData) {
         userData.stream()
             .filter(entry -> SshPublicKey.parse(entry).equals(Optional.of(key)))
             .toList();
-    if (isMarked() || same.isEmpty()) {
+    // A master that orders a server does not become an administrator.
+    if (isMarked() || same.isEmpty() || same.getFirst().contains(LoginKeys.AUTOPILOT)) {
       return Origin.FOREIGN;
     }
     return same.equals(List.of(userData.getFirst()))

@@ -46,6 +46,11 @@ public interface Provider {
   /** Completes a creation, also one that another process has begun, and powers the server on. */
   void start(Server server) throws InterruptedException;
 
+  /** Whether it bills each hour that a server has begun. */
+  default boolean billsHourly() {
+    return false;
+  }
+
   /** Whether a new server reads its user data from a medium that {@link #ejectSeed} removes. */
   default boolean usesSeed() {
     return false;

@@ -107,7 +107,10 @@ public final class ServerRemovalFeature implements Feature {
       NodeName name = removal.node().name();
       Optional<Departure> departure =
           permit.departures().stream().filter(one -> one.node().equals(name)).findFirst();
-      if (!removal.serves() || removal.cause() != NodeRemoval.Cause.REMOVED) {
+      // Autopilot's policy leaves out or refuses the steps of any other node.
+      if (!removal.serves()
+          || removal.cause() != NodeRemoval.Cause.REMOVED
+          || (departure.isEmpty() && plan.input().scope().logged().isPresent())) {
         continue;
       }
       if (!removal.hasServer(plan.spec(), plan.facts())) {

@@ -67,8 +67,10 @@ final class SchedulingTest {
           '' | affinity: {podAntiAffinity: {TERMS: [{topologyKey: zone, labelSelector: {}}]}} | ''    | anti-affinity
           affinity: {podAffinity: {TERMS: [{topologyKey: zone, labelSelector: {matchLabels: {app: db}}}]}} | '' | '' | none
           affinity: {podAffinity: {TERMS: [{topologyKey: zone, labelSelector: {matchLabels: {app: web}}}]}} | '' | '' | an affinity
-          topologySpreadConstraints: [{topologyKey: zone, maxSkew: 1, whenUnsatisfiable: DoNotSchedule, labelSelector: {}}] | '' | '' | spread constraint
-          topologySpreadConstraints: [{topologyKey: zone, maxSkew: 2, whenUnsatisfiable: DoNotSchedule, labelSelector: {}}] | '' | '' | none
+          topologySpreadConstraints: [{topologyKey: zone, maxSkew: 1, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: db}}}] | '' | '' | spread constraint
+          topologySpreadConstraints: [{topologyKey: zone, maxSkew: 2, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: db}}}] | '' | '' | none
+          containers: [{ports: [{hostPort: 80, hostIP: 192.0.2.1}]}] | containers: [{ports: [{hostPort: 80}]}] | '' | host port 80
+          initContainers: [{restartPolicy: Always, resources: {requests: {cpu: "1"}}}, {resources: {requests: {cpu: 1001m}}}] | '' | '' | more cpu
           """)
   void predictsTheFiltersOfTheScheduler(
       String spec, String neighbor, String node, String expected) {

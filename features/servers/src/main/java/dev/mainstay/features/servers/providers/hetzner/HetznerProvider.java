@@ -378,4 +378,9 @@ public final class HetznerProvider implements Provider {
         text(server, "status"),
         "hcloud://" + text(server, "id"));
   }
+
+  @Override
+  public boolean billsHourly() {
+    return true;
+  }
 }
