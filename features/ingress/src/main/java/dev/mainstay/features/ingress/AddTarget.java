@@ -16,6 +16,7 @@ import dev.mainstay.features.servers.OwnLoadBalancer;
 import dev.mainstay.features.servers.OwnServers;
 import dev.mainstay.features.servers.ProviderTypes;
 import dev.mainstay.features.servers.providers.LoadBalancer;
+import dev.mainstay.features.servers.providers.ProviderError;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.GoDuration;
@@ -86,7 +87,10 @@ record AddTarget(NodeSpec node, Duration timeout, boolean isOptional) implements
               new OwnServers(ProviderTypes.of(spec), spec, spec.get(NodeGroups.KEY).id()))
           .add(node);
     } catch (Failure failure) {
-      if (!isOptional) {
+      // An outage of the provider must not block the other changes of an apply.
+      if (!isOptional
+          && !(context.facts().isProvisioned(node)
+              && failure.code() == ProviderError.PROVIDER_UNAVAILABLE)) {
         throw failure;
       }
       progress.warn(

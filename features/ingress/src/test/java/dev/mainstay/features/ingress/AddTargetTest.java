@@ -46,8 +46,13 @@ final class AddTargetTest {
   }
 
   private static ClusterSpec cluster(String expose) {
+    return cluster("/p", expose);
+  }
+
+  private static ClusterSpec cluster(String program, String expose) {
     ClusterSpec spec =
-        Groups.spec("", "masters: 1\nworkers: 3\naddons: {ingress: {expose: " + expose + "}}");
+        Groups.spec(
+            program, "", "masters: 1\nworkers: 3\naddons: {ingress: {expose: " + expose + "}}");
     List<String> address = List.of("10.77.0.250");
     return spec.withNodes(
             spec.nodes().stream()
@@ -221,5 +226,17 @@ final class AddTargetTest {
     assertThat(added(cluster("nodes"))).isEmpty();
     scope = scope.without(Scope.Work.LOAD_BALANCER);
     assertThat(added(cluster("provider"))).isEmpty();
+  }
+
+  @Test
+  void anOutageOfTheProviderStopsTheApplyOnlyForANewNode() throws InterruptedException {
+    ClusterSpec spec = cluster("/usr/bin/false", "provider");
+    assertThat(run(spec, "w2")).isFalse();
+    assertThat(shown).last().asString().contains("until the next apply", "is unavailable");
+    StepContext context = new FakeHosts().context(spec, facts(spec), bundle);
+    assertThatThrownBy(() ->
+            new AddTarget(Fixture.node(spec, JOINING), Duration.ZERO, false)
+                .run(context, shown::add))
+        .hasMessageContaining("is unavailable");
   }
 }
