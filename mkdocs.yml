@@ -84,6 +84,8 @@ nav:
           - docs/tasks/failover.md
           - docs/tasks/fencing.md
           - docs/tasks/autopilot.md
+          - docs/tasks/autopilot-on-masters.md
+          - docs/tasks/scaling.md
           - docs/tasks/alerts.md
           - docs/tasks/drills.md
       - Use the console:
@@ -146,6 +148,7 @@ nav:
       - docs/design/servers.md
       - docs/design/node-failover.md
       - docs/design/autopilot.md
+      - docs/design/scaling.md
       - docs/design/connect.md
       - docs/design/joins.md
       - docs/design/comparison.md
@@ -160,6 +163,7 @@ nav:
       - bench/failover/RESULTS.md
       - bench/move/RESULTS.md
       - bench/autopilot/RESULTS.md
+      - bench/scaling/RESULTS.md
       - bench/node-loss/RESULTS.md
       - bench/provision/RESULTS.md
       - bench/servers/RESULTS.md
