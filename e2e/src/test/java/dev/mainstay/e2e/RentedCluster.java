@@ -27,25 +27,6 @@ import tools.jackson.databind.JsonNode;
  * playground's bridge.
  */
 final class RentedCluster implements AutoCloseable {
-  private static final String LOAD =
-      """
-      apply -f - <<'EOF'
-      apiVersion: apps/v1
-      kind: Deployment
-      metadata: {name: load}
-      spec:
-        replicas: %d
-        selector: {matchLabels: {app: load}}
-        template:
-          metadata: {labels: {app: load}}
-          spec:
-            terminationGracePeriodSeconds: 0
-            nodeSelector: {tier: app}
-            containers:
-              - {name: load, image: %s, command: [/bin/busybox, sleep, 1d], ports: [{containerPort: 1, hostPort: 7001}]}
-      EOF\
-      """;
-
   final Cluster cluster;
   final HetznerStandIn account;
   final Program program;
@@ -111,7 +92,25 @@ final class RentedCluster implements AutoCloseable {
 
   /** Runs pods that each need a node with the label {@code tier: app} for themselves. */
   void load(int pods) {
-    cluster.kubectl(LOAD.formatted(pods, DefaultBundle.FLANNEL_IMAGE));
+    cluster.kubectl(
+        """
+        apply -f - <<'EOF'
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: load}
+        spec:
+          replicas: %d
+          selector: {matchLabels: {app: load}}
+          template:
+            metadata: {labels: {app: load}}
+            spec:
+              terminationGracePeriodSeconds: 0
+              nodeSelector: {tier: app}
+              containers:
+                - {name: load, image: %s, command: [/bin/busybox, sleep, 1d], ports: [{containerPort: 1, hostPort: 7001}]}
+        EOF\
+        """
+            .formatted(pods, DefaultBundle.FLANNEL_IMAGE));
   }
 
   /** The log of autopilot on a master. */

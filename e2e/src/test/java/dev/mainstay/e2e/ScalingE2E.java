@@ -26,35 +26,6 @@ final class ScalingE2E {
       autopilot: {runOn: masters, scale: {downAfter: 30s, keepPaidHour: false}}
       """;
 
-  private static final String SITE =
-      """
-      apply -f - <<'EOF'
-      apiVersion: apps/v1
-      kind: Deployment
-      metadata: {name: site}
-      spec:
-        replicas: 2
-        selector: {matchLabels: {app: site}}
-        template:
-          metadata: {labels: {app: site}}
-          spec:
-            terminationGracePeriodSeconds: 6
-            topologySpreadConstraints:
-              - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: site}}}
-            containers:
-              - name: site
-                image: %s
-                command: %s
-                readinessProbe: {httpGet: {port: 8080}, periodSeconds: 2, timeoutSeconds: 5}
-                lifecycle: {preStop: {sleep: {seconds: 5}}}
-      ---
-      apiVersion: v1
-      kind: Service
-      metadata: {name: site}
-      spec: {clusterIP: 10.96.0.80, selector: {app: site}, ports: [{port: 8080}]}
-      EOF\
-      """;
-
   private static RentedCluster rented;
   private static Cluster cluster;
 
@@ -86,7 +57,35 @@ final class ScalingE2E {
   @Test
   @Order(1)
   void theFirstNodeOfTheGroupIsRemovedAndAnApplyDoesNotBringItBack() {
-    cluster.kubectl(SITE.formatted(DefaultBundle.FLANNEL_IMAGE, DefaultBundle.WEB_SERVER));
+    cluster.kubectl(
+        """
+        apply -f - <<'EOF'
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: site}
+        spec:
+          replicas: 2
+          selector: {matchLabels: {app: site}}
+          template:
+            metadata: {labels: {app: site}}
+            spec:
+              terminationGracePeriodSeconds: 6
+              topologySpreadConstraints:
+                - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: site}}}
+              containers:
+                - name: site
+                  image: %s
+                  command: %s
+                  readinessProbe: {httpGet: {port: 8080}, periodSeconds: 2, timeoutSeconds: 5}
+                  lifecycle: {preStop: {sleep: {seconds: 5}}}
+        ---
+        apiVersion: v1
+        kind: Service
+        metadata: {name: site}
+        spec: {clusterIP: 10.96.0.80, selector: {app: site}, ports: [{port: 8080}]}
+        EOF\
+        """
+            .formatted(DefaultBundle.FLANNEL_IMAGE, DefaultBundle.WEB_SERVER));
     cluster.kubectl("rollout status deployment/site --timeout 2m");
     cluster.on(
         "m1",

@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The files of autopilot on a master. It reads the user's cluster file unchanged, but finds the
@@ -141,8 +140,9 @@ public record Instance(Path directory) implements References {
           answer.addresses().stream().filter(address -> !address.isLoopback()).toList();
       return NameResolver.Answer.of(
           found.isEmpty()
-              ? Stream.ofNullable(logins.get(node.value()))
-                  .flatMap(login -> Address.parse(login.address()).stream())
+              ? Optional.ofNullable(logins.get(node.value()))
+                  .flatMap(login -> Address.parse(login.address()))
+                  .stream()
                   .toList()
               : found);
     });

@@ -21,7 +21,7 @@ import java.util.function.Function;
 record RecentNodes(Layout layout, Map<Group.Member, Layout.Site> imagined, Instant now) {
   /** It changes {@code layout}. */
   static RecentNodes of(Snapshot seen, Layout layout, List<Group> groups, Instant now) {
-    Map<Group.Member, Layout.Site> imagined = new IdentityHashMap<>();
+    IdentityHashMap<Group.Member, Layout.Site> imagined = new IdentityHashMap<>();
     Instant oldest =
         seen.unschedulable().stream()
             .map(RecentNodes::waitingSince)

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -138,7 +137,7 @@ final class Shrink {
   private Optional<String> withoutNode(Layout.Site leaving, List<Demand> demands) {
     List<Layout.Site> others =
         layout.schedulable().stream().filter(site -> !site.name().equals(leaving.name())).toList();
-    Map<Layout.Site, List<Pod>> before = new IdentityHashMap<>();
+    IdentityHashMap<Layout.Site, List<Pod>> before = new IdentityHashMap<>();
     before.put(leaving, layout.podsOn(leaving.name()));
     // The scheduler still counts the domains of a node that is being drained.
     layout.reset(leaving, List.of());

@@ -151,10 +151,14 @@ final class InstanceIT extends ScriptSandbox {
     assertThat(result.err()).isEmpty();
     assertThat(result.out())
         .isEqualTo(
-            "ssh-ed25519 OWN me\n"
-                + "k C mainstay-autopilot@m3\n"
-                + "k C mainstay-autopilot@m3\n\n"
-                + "ssh-ed25519 OWN me\n\n");
+"""
+ssh-ed25519 OWN me
+k C mainstay-autopilot@m3
+k C mainstay-autopilot@m3
+
+ssh-ed25519 OWN me
+
+""");
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -28,7 +28,7 @@ final class LoadSimulationTest {
 
   private final FakeCluster cluster =
       new FakeCluster(", maxMonthly: " + MONTHLY, "app: {count: {min: 1, max: %d}}".formatted(MAX));
-  private final Map<Pod, Integer> cores = new IdentityHashMap<>();
+  private final IdentityHashMap<Pod, Integer> cores = new IdentityHashMap<>();
   private int names;
 
   @ParameterizedTest
@@ -112,7 +112,9 @@ final class LoadSimulationTest {
     List<Pod> before = List.copyOf(cluster.pods);
     List<Pod> evicted = before.stream().filter(pod -> pod.node().startsWith(node + ".")).toList();
     cluster.pods.removeAll(evicted);
-    boolean isDrained = evicted.stream().allMatch(pod -> place(cores.get(pod), node, random));
+    boolean isDrained =
+        evicted.stream()
+            .allMatch(pod -> place(Objects.requireNonNull(cores.get(pod)), node, random));
     List<Pod> after = List.copyOf(cluster.pods);
     cluster.pods.clear();
     cluster.pods.addAll(before);
@@ -127,7 +129,7 @@ final class LoadSimulationTest {
 
   private void schedule(Random random) {
     for (Pod pod : List.copyOf(cluster.pods)) {
-      if (pod.node().isEmpty() && place(cores.get(pod), "", random)) {
+      if (pod.node().isEmpty() && place(Objects.requireNonNull(cores.get(pod)), "", random)) {
         cluster.pods.remove(pod);
       }
     }

@@ -14,7 +14,6 @@ import dev.mainstay.cluster.remote.RemoteScripts;
 import dev.mainstay.controller.api.Node;
 import dev.mainstay.controller.api.Pod;
 import dev.mainstay.engine.Wait;
-import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.autopilot.Change;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +25,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,85 +49,85 @@ final class RealSchedulerE2E {
 
   private final Random random = new Random(107);
   private final Map<String, String> specs = new HashMap<>();
-  private ApiServer server;
-  private KubeClient api;
-  private ApiLists lists;
+  @AutoClose private final ApiServer server;
+  private final KubeClient api;
+  private final ApiLists lists;
   private int names;
+
+  RealSchedulerE2E(@TempDir Path logs) throws Exception {
+    server = new ApiServer(logs);
+    api = KubeClient.doing("testing", new RemoteScripts(server), server.node());
+    lists = new ApiLists("the test", new RemoteScripts(server), List.of(server.node()));
+  }
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
-  void theModelOrdersNoNodeThatTheSchedulerLeavesEmpty(@TempDir Path logs) throws Exception {
-    try (ApiServer started = new ApiServer(logs)) {
-      server = started;
-      server.startScheduler();
-      List<NodeSpec> masters = List.of(server.node());
-      api = KubeClient.doing("testing", new RemoteScripts(server), server.node());
-      lists = new ApiLists("the test", new RemoteScripts(server), masters);
-      server.shell("kubectl create namespace shop; kubectl -n shop create serviceaccount default");
-      int unschedulable = 0;
-      int ordered = 0;
-      List<String> missed = new ArrayList<>();
-      List<String> empty = new ArrayList<>();
-      while (unschedulable < PODS) {
-        FakeCluster cluster = new FakeCluster("", GROUPS).knowing("small", "large");
-        cluster.join("base3", "small", "a");
-        cluster.join("base4", "small", "b");
-        cluster.pass(Duration.ofHours(1));
-        create(cluster.nodes);
-        api.change(pods(cluster, 24));
-        List<Pod> pending = settle(cluster);
-        unschedulable += pending.size();
+  void theModelOrdersNoNodeThatTheSchedulerLeavesEmpty() throws Exception {
+    server.startScheduler();
+    server.shell("kubectl create namespace shop; kubectl -n shop create serviceaccount default");
+    int unschedulable = 0;
+    int ordered = 0;
+    List<String> missed = new ArrayList<>();
+    List<String> empty = new ArrayList<>();
+    while (unschedulable < PODS) {
+      FakeCluster cluster = new FakeCluster("", GROUPS).knowing("small", "large");
+      cluster.join("base3", "small", "a");
+      cluster.join("base4", "small", "b");
+      cluster.pass(Duration.ofHours(1));
+      create(cluster.nodes);
+      api.change(pods(cluster, 24));
+      List<Pod> pending = settle(cluster);
+      unschedulable += pending.size();
 
-        List<Change> orders = cluster.assess().growth();
-        for (Change order : orders) {
-          String[] offer = order.to().split(", | in ", -1);
-          cluster.join(order.node(), offer[0], offer[1]);
-        }
-        ordered += orders.size();
-        create(cluster.nodes.subList(2, cluster.nodes.size()));
-        pending = retry(cluster);
-        orders.stream()
-            .filter(order ->
-                cluster.pods.stream().noneMatch(pod -> pod.node().startsWith(order.node() + ".")))
-            .forEach(order -> empty.add(order + describe(cluster)));
-
-        // In its next round, the model may order more for the pods that the scheduler has packed
-        // differently.
-        cluster.pass(Duration.ofHours(1));
-        if (!pending.isEmpty() && cluster.assess().growth().isEmpty()) {
-          String why = cluster.explanation();
-          int known = cluster.nodes.size();
-          List.of("app", "gpu")
-              .forEach(group ->
-                  List.of("a", "b")
-                      .forEach(zone -> cluster.join(group + (900 + names++), "large", zone)));
-          create(cluster.nodes.subList(known, cluster.nodes.size()));
-          List<String> still = retry(cluster).stream().map(Pod::qualifiedName).toList();
-          pending.stream()
-              .filter(pod -> !still.contains(pod.qualifiedName()))
-              .forEach(pod ->
-                  missed.add(
-                      why.lines()
-                              .filter(line -> line.startsWith(pod.qualifiedName() + " "))
-                              .findFirst()
-                              .orElseThrow()
-                          + "; "
-                          + specs.get(pod.metadata().name())
-                          + "; "
-                          + pod.unschedulable()));
-        }
-        api.change(
-            List.of(deleteNow(ApiKind.POD.path("shop")), ApiRequest.delete(ApiKind.NODE.path(""))));
+      List<Change> orders = cluster.assess().growth();
+      for (Change order : orders) {
+        String[] offer = order.to().split(", | in ", -1);
+        cluster.join(order.node(), offer[0], offer[1]);
       }
-      System.out.printf(
-          "e2e: %d unschedulable pods, %d ordered nodes, %d empty, %d pods missed%n",
-          unschedulable, ordered, empty.size(), missed.size());
-      empty.forEach(System.out::println);
-      missed.forEach(System.out::println);
-      assertThat(empty).isEmpty();
-      assertThat(ordered).isGreaterThan(100);
-      assertThat(missed).hasSizeLessThan(PODS / 20);
+      ordered += orders.size();
+      create(cluster.nodes.subList(2, cluster.nodes.size()));
+      pending = retry(cluster);
+      orders.stream()
+          .filter(order ->
+              cluster.pods.stream().noneMatch(pod -> pod.node().startsWith(order.node() + ".")))
+          .forEach(order -> empty.add(order + describe(cluster)));
+
+      // In its next round, the model may order more for the pods that the scheduler has packed
+      // differently.
+      cluster.pass(Duration.ofHours(1));
+      if (!pending.isEmpty() && cluster.assess().growth().isEmpty()) {
+        String why = cluster.explanation();
+        int known = cluster.nodes.size();
+        List.of("app", "gpu")
+            .forEach(group ->
+                List.of("a", "b")
+                    .forEach(zone -> cluster.join(group + (900 + names++), "large", zone)));
+        create(cluster.nodes.subList(known, cluster.nodes.size()));
+        List<String> still = retry(cluster).stream().map(Pod::qualifiedName).toList();
+        pending.stream()
+            .filter(pod -> !still.contains(pod.qualifiedName()))
+            .forEach(pod ->
+                missed.add(
+                    why.lines()
+                            .filter(line -> line.startsWith(pod.qualifiedName() + " "))
+                            .findFirst()
+                            .orElseThrow()
+                        + "; "
+                        + specs.get(pod.metadata().name())
+                        + "; "
+                        + pod.unschedulable()));
+      }
+      api.change(
+          List.of(deleteNow(ApiKind.POD.path("shop")), ApiRequest.delete(ApiKind.NODE.path(""))));
     }
+    System.out.printf(
+        "e2e: %d unschedulable pods, %d ordered nodes, %d empty, %d pods missed%n",
+        unschedulable, ordered, empty.size(), missed.size());
+    empty.forEach(System.out::println);
+    missed.forEach(System.out::println);
+    assertThat(empty).isEmpty();
+    assertThat(ordered).isGreaterThan(100);
+    assertThat(missed).hasSizeLessThan(PODS / 20);
   }
 
   /** No kubelet would end a terminating pod. */

@@ -171,7 +171,7 @@ public final class Layout {
     for (String resource : List.of("cpu", "memory")) {
       load +=
           (used.get(resource) + added.get(resource))
-              / Math.max(1.0, site.allocatable().get(resource));
+              / (double) Math.max(1, site.allocatable().get(resource));
     }
     return load;
   }

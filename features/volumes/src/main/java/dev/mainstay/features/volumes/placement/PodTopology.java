@@ -109,7 +109,7 @@ final class PodTopology {
   private boolean matches(Affinity.Term term, Pod owner, Pod subject) {
     String namespace = subject.metadata().namespace();
     boolean isInScope =
-        term.namespaces().isEmpty() && term.namespaceSelector().isEmpty()
+        (term.namespaces().isEmpty() && term.namespaceSelector().isEmpty())
             ? namespace.equals(owner.metadata().namespace())
             : term.namespaces().contains(namespace)
                 || layout

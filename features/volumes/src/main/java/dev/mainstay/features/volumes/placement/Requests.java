@@ -89,7 +89,8 @@ public record Requests(Map<String, Long> amounts) {
     double share = 0;
     for (Map.Entry<String, Long> request : amounts.entrySet()) {
       share =
-          Math.max(share, request.getValue() / (double) Math.max(1, allocatable.get(request.getKey())));
+          Math.max(
+              share, request.getValue() / (double) Math.max(1, allocatable.get(request.getKey())));
     }
     return share;
   }
