@@ -21,6 +21,7 @@ public final class CopyDatabase {
           "revocations",
           "state_files",
           "checks",
+          "sizes",
           "inspections",
           "autopilot",
           "events",
