@@ -65,6 +65,10 @@ public record Change(Kind kind, String node, String from, String to) {
     return new Change(Kind.UPGRADE, "", from.toString(), to.toString());
   }
 
+  public static Change shrink(NodeName node) {
+    return new Change(Kind.SHRINK, node.value(), "", "");
+  }
+
   public static Change updateOs(NodeName node) {
     return new Change(Kind.UPDATE_OS, node.value(), "", "");
   }

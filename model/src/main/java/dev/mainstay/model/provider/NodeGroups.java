@@ -109,6 +109,17 @@ public record NodeGroups(
             spec.spares().stream().filter(spare -> groupOf(spec, spare.name()).isEmpty()).toList());
   }
 
+  /** The part of {@code spec} that scaling does not change. It serves only for comparisons. */
+  public static ClusterSpec withoutScaledNodes(ClusterSpec spec) {
+    NodeGroups all = spec.get(KEY);
+    return spec.withNodes(
+            spec.nodes().stream().filter(node -> !isScaled(spec, node.name())).toList())
+        .with(
+            KEY,
+            new NodeGroups(
+                all.id, all.machine, all.allow, all.keys, all.maxMonthly, Map.of(), all.groups));
+  }
+
   public static List<NodeSpec> mastersFirst(List<NodeSpec> listed, List<NodeSpec> members) {
     return Stream.concat(listed.stream(), members.stream())
         .sorted(Comparator.comparing(node -> !node.isMaster()))

@@ -20,6 +20,7 @@ import dev.mainstay.model.Problem;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.file.ClusterFileText;
+import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.ssh.Hosts;
 import java.time.Duration;
@@ -105,7 +106,7 @@ public final class Autopilot {
               logbook.repairsDuringUpgrade(decision.changes()));
       if (task.changes().isEmpty()) {
         if (Inspection.hasNoObstacle(alerts)) {
-          checkReadiness(cluster, logbook, task).ifPresent(alerts::add);
+          checkReadiness(cluster, located, task).ifPresent(alerts::add);
         }
         return inspection.with(Optional.empty(), alerts);
       }
@@ -113,7 +114,7 @@ public final class Autopilot {
       if (Change.scales(task.changes()) && logbook.pending().isEmpty() && obstacle().isPresent()) {
         checkReadiness(
             cluster,
-            logbook,
+            located,
             new Task(List.of(), task.sequence(), task.absent(), task.at(), false));
         if (obstacle().isPresent()) {
           alerts.add(obstacle().orElseThrow());
@@ -200,11 +201,16 @@ public final class Autopilot {
 
   /**
    * Plans without a change, to report what would block a repair before one is needed, or a node
-   * that was replaced without fencing. This also caches the bundle.
+   * that was replaced without fencing. This also caches the bundle. A scaling action has made a
+   * plan itself, and does not cause another one.
    */
-  private Optional<Problem> checkReadiness(ManagedCluster cluster, Logbook logbook, Task nothing)
-      throws InterruptedException {
-    Object subject = List.of(logbook.applied(), ClusterFileText.of(cluster.spec()));
+  private Optional<Problem> checkReadiness(
+      ManagedCluster cluster, LocatedCluster located, Task nothing) throws InterruptedException {
+    Object subject =
+        List.of(
+            located.reading().logbook().applied().inputs(),
+            NodeGroups.withoutScaledNodes(located.spec()),
+            ClusterFileText.of(NodeGroups.withoutScaledNodes(cluster.spec())));
     if (readiness.filter(memo -> memo.holds(subject, nothing.at())).isEmpty()) {
       try {
         Optional<Problem> unfenced =

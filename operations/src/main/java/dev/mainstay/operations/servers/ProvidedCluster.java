@@ -65,7 +65,7 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
   ManagedCluster located(Duration maxAge) {
     Remembered known = remembered();
     try {
-      if (Math.abs(cluster.clock().millis() - known.at()) >= maxAge.toMillis()) {
+      if (!isRecent(known, maxAge)) {
         known = refresh(Set.of(), timeout(maxAge, known.inventory()));
       }
     } catch (InterruptedException _) {
@@ -149,9 +149,11 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
   /** The last inventory of this machine, unless it is older than {@code maxAge}. */
   public Inventory recentInventory(Duration maxAge) throws InterruptedException {
     Remembered known = remembered();
-    return Math.abs(cluster.clock().millis() - known.at()) < maxAge.toMillis()
-        ? known.inventory()
-        : inventory(Set.of());
+    return isRecent(known, maxAge) ? known.inventory() : inventory(Set.of());
+  }
+
+  private boolean isRecent(Remembered known, Duration maxAge) {
+    return Math.abs(cluster.clock().millis() - known.at()) < maxAge.toMillis();
   }
 
   /** What is lost with {@code server}. */

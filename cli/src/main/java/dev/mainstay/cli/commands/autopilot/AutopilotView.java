@@ -8,6 +8,7 @@ import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.PlanText;
 import dev.mainstay.cli.text.ResultText;
+import dev.mainstay.cluster.lock.LockError;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.RunListener;
 import dev.mainstay.features.autopilot.run.Heartbeat;
@@ -67,7 +68,9 @@ final class AutopilotView implements RunObserver {
   }
 
   void failed(Failure cause) {
-    if (!cause.text().equals(failure)) {
+    if (cause.code() == LockError.CLUSTER_LOCKED) {
+      log("Another run has taken the cluster lock first, so this instance has changed nothing.");
+    } else if (!cause.text().equals(failure)) {
       log(cause.report());
     }
     failure = cause.text();

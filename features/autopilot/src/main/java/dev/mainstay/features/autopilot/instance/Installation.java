@@ -19,6 +19,7 @@ import dev.mainstay.model.provider.ProviderAccess;
 import dev.mainstay.model.storage.FileErrors;
 import dev.mainstay.ssh.KnownHosts;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,16 +52,13 @@ record Installation(InstanceKeys keys, List<Update> updates) {
     PlanInput input = observation.input();
     boolean isLogged = input.scope().logged().isPresent();
     List<InstanceReport> masters =
-        keys.ofMasters()
-            .filter(report ->
-                !isLogged
-                    || !report.sizes().containsKey(Instance.CONFIG + "/" + Instance.CLUSTER_FILE))
-            .toList();
+        keys.ofMasters().filter(report -> !isLogged || report.logins().isEmpty()).toList();
     if (masters.isEmpty()) {
       return new Installation(keys, List.of());
     }
     try {
       List<Part> parts = parts(observation, keys);
+      refuseDowngrade(parts.getFirst(), masters);
       List<Update> updates = new ArrayList<>();
       for (InstanceReport master : masters) {
         List<Part> differing = new ArrayList<>();
@@ -87,6 +85,24 @@ record Installation(InstanceKeys keys, List<Update> updates) {
           keys,
           FileErrors.reason(unreadable),
           "Check the permissions of Mainstay's files.");
+    }
+  }
+
+  /** An older Mainstay lacks fixes, and may not understand what the instances have stored. */
+  private static void refuseDowngrade(Part program, List<InstanceReport> masters) {
+    Optional<Version> own = InstanceReport.versionOf(program.files().keySet().stream());
+    for (InstanceReport master : masters) {
+      Optional<Version> newer =
+          master
+              .version()
+              .filter(found -> own.filter(version -> version.compareTo(found) < 0).isPresent());
+      if (newer.isPresent()) {
+        throw new Failure.Refused(
+            InstanceError.AUTOPILOT_NOT_UPDATED,
+            "%s has Mainstay %s, which is newer than this one"
+                .formatted(master.host().name(), newer.get()),
+            Message.of("Upgrade Mainstay on this machine, then run %s again.", mainstay("apply")));
+      }
     }
   }
 

@@ -67,7 +67,10 @@ public final class InstanceFeature implements Feature {
     Map<NodeName, InstanceReport> reports =
         new TreeMap<>(
             InstanceReport.query(
-                observation.hosts(), machines(cluster), isWanted(cluster), failed));
+                observation.hosts(),
+                machines(cluster),
+                isWanted(cluster) && observation.input().scope().logged().isEmpty(),
+                failed));
     unchecked(cluster, failed).forEach(observation::warn);
     if (isWanted(cluster)) {
       reports.replaceAll((name, report) ->

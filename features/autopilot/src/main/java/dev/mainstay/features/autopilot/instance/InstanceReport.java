@@ -9,6 +9,7 @@ import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.provider.SshPublicKey;
 import dev.mainstay.ssh.Hosts;
+import java.lang.module.ModuleDescriptor.Version;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What one host has of autopilot.
@@ -25,6 +29,7 @@ import java.util.stream.Collectors;
  * @param isManaged whether a plan has given it the masters' keys
  * @param key the public key of its own instance
  * @param isRunning whether the current service is enabled and active
+ * @param logins its copy of {@link Instance#LOGINS}; empty unless an instance is installed
  * @param sizes by the path of each file; empty unless the files were listed
  * @param digests the same for the small files
  */
@@ -40,6 +45,8 @@ record InstanceReport(
     Map<String, Long> sizes,
     Map<String, String> digests) {
   private static final Duration DEADLINE = Duration.ofSeconds(30);
+  private static final Pattern OWN_JAR =
+      Pattern.compile("mainstay-model-(\\d+(?:[.]\\d+)*)[^/]*[.]jar$");
 
   /** The reports of those {@code machines} that respond. {@code failed} gets the others. */
   static Map<NodeName, InstanceReport> query(
@@ -87,6 +94,20 @@ record InstanceReport(
   InstanceReport emptied() {
     return new InstanceReport(
         host, account, port, Set.of(), false, Optional.empty(), false, "", Map.of(), Map.of());
+  }
+
+  /** The version of its Mainstay, if the files were listed. */
+  Optional<Version> version() {
+    return versionOf(sizes.keySet().stream().filter(path -> path.startsWith("lib/")));
+  }
+
+  /** The version of the Mainstay that consists of these files. */
+  static Optional<Version> versionOf(Stream<String> paths) {
+    return paths
+        .map(OWN_JAR::matcher)
+        .filter(Matcher::find)
+        .map(jar -> Version.parse(jar.group(1)))
+        .findFirst();
   }
 
   /** The entries of its bundle cache. */

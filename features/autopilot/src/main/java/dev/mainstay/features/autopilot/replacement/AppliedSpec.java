@@ -65,8 +65,7 @@ public record AppliedSpec(Logbook logbook, ClusterSpec file) {
     ClusterSpec spec = LoggedSpec.decode(logbook);
     spec = spec.with(NodeGroups.KEY, NodeGroups.joined(spec));
     List<NodeSpec> nodes = new ArrayList<>(spec.nodes());
-    nodes.removeIf(
-        node -> changes.contains(new Change(Change.Kind.SHRINK, node.name().value(), "", "")));
+    nodes.removeIf(node -> changes.contains(Change.shrink(node.name())));
     for (Member member : joining) {
       if (spec.node(member.name()).isEmpty()) {
         nodes.add(member.in(spec));

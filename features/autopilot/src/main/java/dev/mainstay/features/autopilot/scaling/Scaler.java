@@ -82,7 +82,7 @@ public final class Scaler {
             .filter(node ->
                 !node.isPaid()
                     && !now.isBefore(unneededSince.getOrDefault(node.name(), now).plus(downAfter)))
-            .map(node -> new Change(Change.Kind.SHRINK, node.name().value(), "", ""));
+            .map(node -> Change.shrink(node.name()));
     return new Needs(
         assessment.growth(),
         Stream.concat(assessment.leaving().stream(), due).limit(1).toList(),

@@ -79,7 +79,7 @@ record Unfinished(ClusterSpec spec, Logbook logbook, Inventory inventory, List<G
   List<Change> leaving(Instant now) {
     return servers(Labels::isLeaving)
         .filter(name -> !isRecent(lastFailure(Kind.SHRINK, name::equals), now))
-        .map(name -> new Change(Kind.SHRINK, name.value(), "", ""))
+        .map(Change::shrink)
         .limit(1)
         .toList();
   }

@@ -10,8 +10,8 @@ cd $instance || exit
 [ ! -s id_ed25519 ] || echo "key $(ssh-keygen -y -f id_ed25519 | cut -d' ' -f1,2)"
 ! cmp -s $autopilot_unit config/unit || echo "unit current"
 ! systemctl -q is-enabled mainstay-autopilot.service 2> /dev/null || echo "state $(systemctl is-active mainstay-autopilot.service)"
-[ "${1:-}" = files ] || exit 0
 [ ! -e config/logins.json ] || echo "logins $(base64 -w0 config/logins.json)"
+[ "${1:-}" = files ] || exit 0
 for part in lib config cache; do
   [ -d $part ] || continue
   find $part -type f -printf 'size %s %p\n'
