@@ -28,6 +28,7 @@ nav:
           - docs/tasks/adopt.md
           - docs/tasks/air-gap.md
           - docs/tasks/access.md
+          - docs/tasks/oidc.md
           - docs/tasks/api-address.md
           - docs/tasks/terraform.md
           - docs/tasks/providers.md
@@ -48,6 +49,7 @@ nav:
           - docs/tasks/built-in-addons.md
           - docs/tasks/publish.md
           - docs/tasks/addons.md
+          - docs/tasks/flux.md
           - docs/tasks/registries.md
           - docs/tasks/runtimes.md
       - Manage nodes:

@@ -52,6 +52,19 @@ find_go_program() {
 # Debian 12's rclone cannot serve S3.
 find_s3_server() { rclone serve --help 2> /dev/null | grep -q '^ *s3 ' || find_go_program rclone 1.76.1 github.com/rclone/rclone; }
 
+# Builds Dex and kubelogin. Dex's releases are no versions of a Go module, so this names a commit.
+find_oidc_tools() {
+  local directory=$TOOLS/oidc commit=20261021142137-75eb19238e10
+  [ ! -x "$directory/bin/dex" ] || return 0
+  echo "mainstay: building Dex and kubelogin in $directory" >&2
+  mkdir -p "$directory" && (
+    cd "$directory" && export GOBIN=$directory/bin CGO_ENABLED=0 && echo 'module oidc' > go.mod &&
+      go install '-gcflags=all=-N -l -dwarf=false' github.com/int128/kubelogin@v1.36.5 &&
+      go get "github.com/dexidp/dex/cmd/dex@v0.0.0-$commit" "github.com/dexidp/dex/api/v2@v2.4.1-0.$commit" &&
+      go install '-gcflags=all=-N -l -dwarf=false' github.com/dexidp/dex/cmd/dex
+  )
+}
+
 # Sets PROMTOOL. Debian 12 has it only in the package of the Prometheus server.
 find_promtool() {
   export PROMTOOL=$TOOLS/promtool/usr/bin/promtool
@@ -146,6 +159,7 @@ provide_e2e_tools() {
     find_tool curl curl "to test servers" && find_tool jq jq "to read JSON in scripts" || return 1
   ! runs 'Server|ServerVolumes|Guided|CloudProviders' || find_tool chromium chromium "to test the pages of the server" || return 1
   ! runs 'Adopt|Encryption|NewDefaults|VirtualMachine' || find_tool tcpdump tcpdump "to capture the traffic of pods" || return 1
+  ! runs Oidc || find_oidc_tools || return 1
   ! runs Smoke || find_tool strace strace "to count the programs on hosts" || return 1
   ! runs Mac || { find_tool zip zip "to build the zip" && find_tool unzip unzip "to unpack it" && find_tool shasum perl "to verify a JDK"; } || return 1
   ! runs VirtualMachine || find_tool qemu-aarch64-static qemu-user-static "to run programs for arm64" || return 1
