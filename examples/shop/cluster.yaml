@@ -7,11 +7,14 @@ provider:
   machine: {type: cpx22, locations: [fsn1, nbg1, hel1], image: debian-12}
   maxMonthly: 200
 masters: 3
-workers: {w: {count: 3}}
+workers: {w: {count: {min: 3, max: 6}}}
 kubelet: {allowedUnsafeSysctls: [net.ipv4.tcp_retries2]} # for operator-on-masters.yaml
 
 autopilot:
+  runOn: masters # every administrator of the cluster can then read the secrets of this file
   replace: {after: 5m, perDay: 2}
+  scale: {downAfter: 10m}
+  alerts: {webhook: {env: ALERT_URL}, heartbeat: {env: HEARTBEAT_URL}}
 
 etcd:
   backup:

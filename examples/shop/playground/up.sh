@@ -59,12 +59,13 @@ done
 sed 's|ghcr.io/cloudnative-pg/cloudnative-pg:|example.test/cloudnative-pg:|; s|imagePullPolicy: Always|imagePullPolicy: IfNotPresent|' \
   "$operator.yaml" > cnpg.yaml
 
-# The playground's own file has the settings for its hosts, and its provider.
+# The playground's own file has the settings for its hosts, and its provider. That program cannot run on the masters.
 own=$(sed '/^provider:/,$d; /^#/d; /^name:/d; /^kubernetes:/d' cluster.yaml)
 id=$(grep '^  id:' cluster.yaml)
 sed "s|^  hetzner: .*|  command: provider\n$id|
   s|^  machine: .*|  machine: {type: small, locations: [a, b, c], image: debian-12}|
-  s|after: 5m|after: 30s|
+  /^  runOn:/d; /^  alerts:/d
+  s|after: 5m|after: 30s|; s|downAfter: 10m|downAfter: 1m, keepPaidHour: false|
   s|recipient: .*|recipient: $(age-keygen -y backup.key)|
   s|https://s3.example.com/shop-etcd|http://$services:9001/shop-etcd|
   s|https://s3.example.com|http://$services:9000|
