@@ -1,14 +1,20 @@
 package dev.mainstay.e2e;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.mainstay.model.NodeName;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
@@ -27,25 +33,41 @@ final class OnMastersE2E {
   private static final String INSTANCE = "/var/lib/mainstay/instance";
   private static final List<String> FIRST = List.of("m1", "m2", "m3");
 
+  private static final List<String> REQUESTS = new CopyOnWriteArrayList<>();
+
+  private static HttpServer receiver;
   private static RentedCluster rented;
   private static Cluster cluster;
 
   @BeforeAll
   static void create() throws Exception {
-    rented =
-        new RentedCluster(
-            "alone",
-            """
-            masters: 3
-            workers: {w: {count: 1}}
-            autopilot: {runOn: masters, replace: {after: 30s}}
-            """);
+    rented = new RentedCluster("alone", "masters: 3\nworkers: {w: {count: 1}}");
     cluster = rented.cluster;
+    String address = URI.create(rented.account.url().toString()).getHost();
+    receiver =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.ofLiteral(address), 0),
+            0,
+            "/",
+            exchange -> {
+              REQUESTS.add(
+                  exchange.getRequestURI()
+                      + " "
+                      + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+              exchange.sendResponseHeaders(204, -1);
+              exchange.close();
+            });
+    receiver.start();
+    cluster.set(
+        "autopilot",
+        "{runOn: masters, replace: {after: 30s}, alerts: {webhook: '%1$s/hook', heartbeat: '%1$s/beat'}}"
+            .formatted("http://" + address + ":" + receiver.getAddress().getPort()));
     cluster.succeeds("apply", "--yes");
   }
 
   @AfterAll
   static void delete() {
+    receiver.stop(0);
     rented.close();
   }
 
@@ -88,6 +110,12 @@ final class OnMastersE2E {
           .asString()
           .startsWith(INSTANCE + "/config/");
     }
+    String newest = INSTANCE + "/lib/mainstay-model-99.0.0.jar";
+    cluster.on("m3", "touch " + newest);
+    assertThat(cluster.mainstay("plan").toString())
+        .contains("m3 has Mainstay 99.0.0")
+        .doesNotContain("autopilot/install");
+    cluster.on("m3", "rm " + newest);
   }
 
   @Test
@@ -159,5 +187,8 @@ final class OnMastersE2E {
                 .lines())
         .containsExactlyInAnyOrderElementsOf(masters);
     assertThat(cluster.on("m4", "ls " + INSTANCE + "/lib")).contains("update.jar");
+    assertThat(REQUESTS).anyMatch(request -> request.startsWith("/hook") && request.contains("w1"));
+    REQUESTS.clear();
+    rented.eventually(Duration.ofMinutes(4), () -> assertThat(REQUESTS).contains("/beat "));
   }
 }

@@ -20,6 +20,11 @@ public final class LoggedSpec {
     return ClusterReader.decodeStored(text, Path.of("logbook"), new Unresolved(variant));
   }
 
+  /** Empty if there is no logbook, or if this version cannot read it. */
+  public static Optional<ClusterSpec> tryDecode(Logbook logbook) {
+    return logbook.exists() ? tryDecode(logbook.applied().file(), "") : Optional.empty();
+  }
+
   public static ClusterSpec decode(Logbook logbook) {
     return decode(logbook.applied().file(), "");
   }

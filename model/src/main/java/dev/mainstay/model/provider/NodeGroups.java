@@ -109,7 +109,10 @@ public record NodeGroups(
             spec.spares().stream().filter(spare -> groupOf(spec, spare.name()).isEmpty()).toList());
   }
 
-  /** The part of {@code spec} that scaling does not change. It serves only for comparisons. */
+  /**
+   * {@code spec} without what scaling changes, and without the history that only some inventories
+   * have. It serves only for comparisons.
+   */
   public static ClusterSpec withoutScaledNodes(ClusterSpec spec) {
     NodeGroups all = spec.get(KEY);
     return spec.withNodes(
@@ -117,7 +120,13 @@ public record NodeGroups(
         .with(
             KEY,
             new NodeGroups(
-                all.id, all.machine, all.allow, all.keys, all.maxMonthly, Map.of(), all.groups));
+                all.id,
+                all.machine,
+                all.allow,
+                LoginKeys.NONE,
+                all.maxMonthly,
+                Map.of(),
+                all.groups));
   }
 
   public static List<NodeSpec> mastersFirst(List<NodeSpec> listed, List<NodeSpec> members) {

@@ -88,7 +88,7 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
   /** An upgrade makes way only for orders. The other work of scaling can wait for its end. */
   private boolean mustGrow(TaskPlans plans) throws InterruptedException {
     ClusterSpec spec = plans.target().spec();
-    if (!Scaler.isOn(spec) || task.changes().size() > 1) {
+    if (!Scaler.isOn(spec) || Change.find(task.current(), Change.Kind.UPGRADE).isEmpty()) {
       return false;
     }
     Logbook logbook = plans.applied().logbook();

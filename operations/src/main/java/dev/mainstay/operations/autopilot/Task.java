@@ -24,7 +24,9 @@ public record Task(
 
   /** The changes that the run makes. */
   public List<Change> current() {
+    boolean scales = Change.scales(changes);
     return changes.stream()
+        .filter(change -> !scales || Change.scales(List.of(change)))
         .filter(change -> !onlyMoves || change.kind() != Change.Kind.UPGRADE)
         .toList();
   }

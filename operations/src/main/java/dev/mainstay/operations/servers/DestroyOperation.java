@@ -124,6 +124,8 @@ public final class DestroyOperation implements Operation {
             Message.of(
                 "Autopilot is paused. If you keep the cluster, run %s.",
                 mainstay("autopilot resume")));
+        // An action may have begun just before the pause.
+        provided.cluster().with(spec).lock(hosts).close();
       }
     }
   }

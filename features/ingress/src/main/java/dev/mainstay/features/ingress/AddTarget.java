@@ -23,8 +23,10 @@ import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.IngressSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
+import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.provider.NodeGroups;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -48,10 +50,12 @@ record AddTarget(NodeSpec node, Duration timeout, boolean isOptional) implements
       return;
     }
     Scope scope = plan.input().scope();
-    boolean isOptional = !scope.includes(Scope.Work.LOAD_BALANCER);
+    boolean isForAll = scope.includes(Scope.Work.LOAD_BALANCER);
+    // A repair must not wait for the provider. Growth is tried again after a failure.
+    boolean isOptional = !isForAll && !Change.scales(scope.logged().orElse(List.of()));
     boolean isFirst = balancer.get().targets().isEmpty();
     for (NodeSpec node : plan.facts().reachable(IngressSpec.of(spec).servingAmong(spec.nodes()))) {
-      if (balancer.get().lacks(node) && (!isOptional || scope.adds(node.name()))) {
+      if (balancer.get().lacks(node) && (isForAll || scope.adds(node.name()))) {
         plan.draft()
             .add(
                 PHASE,

@@ -146,7 +146,7 @@ public final class PlanServers {
         usableNewcomers(
             group, Stream.concat(removed.stream(), replaced.stream()).collect(Collectors.toSet()));
     List<String> locations = locations(members);
-    int wanted = wantedSize(group, members, newcomers, isOutdated);
+    int wanted = wantedSize(group, members, newcomers, isOutdated, replaced);
     for (int size = members.size(); size < wanted; size++) {
       Optional<Creation> next = next(group, newcomers, locations);
       isShort |= next.isEmpty();
@@ -169,11 +169,15 @@ public final class PlanServers {
 
   /**
    * A scaled group keeps its size, and takes the ready servers that autopilot has ordered. A new
-   * one gets one node, which proves that it can join and shows autopilot its resources. That node
-   * also takes the group's volumes in a rebuild.
+   * one gets one node, which proves that it can join and shows autopilot its resources. A lost node
+   * gets a successor in a rebuild, or if a person has asked to replace it.
    */
   private int wantedSize(
-      NodeGroup group, List<Server> members, List<Server> newcomers, Predicate<Server> isOutdated) {
+      NodeGroup group,
+      List<Server> members,
+      List<Server> newcomers,
+      Predicate<Server> isOutdated,
+      Set<NodeName> replaced) {
     if (!group.isScaled()) {
       return group.count();
     }
@@ -181,10 +185,16 @@ public final class PlanServers {
     long additional =
         newcomers.stream().filter(Labels::isReady).count()
             - members.stream().filter(isOutdated).count();
-    boolean isNew =
-        inventory.lastOf(file, group) == 0 || inventory.state() != Inventory.State.RUNNING;
+    boolean isRunning = inventory.state() == Inventory.State.RUNNING;
+    boolean isNew = inventory.lastOf(file, group) == 0 || !isRunning;
+    long lost =
+        inventory.members().stream()
+            .map(Member::name)
+            .filter(name -> group.has(name) && (!isRunning || replaced.contains(name)))
+            .filter(name -> members.stream().map(Labels::node).noneMatch(name::equals))
+            .count();
     return Math.clamp(
-        members.size() + Math.max(0, additional),
+        members.size() + Math.max(lost, additional),
         Math.max(group.count(), isNew ? 1 : 0),
         group.max());
   }

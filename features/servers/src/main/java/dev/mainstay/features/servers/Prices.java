@@ -74,6 +74,13 @@ public record Prices(List<Offer> offers, @JsonIgnore Optional<Offer> newBalancer
             inventory.balancer().stream().map(LoadBalancer::monthly)));
   }
 
+  /** The highest known price of a server in {@code inventory}, or zero. */
+  public BigDecimal dearestOf(Inventory inventory) {
+    return inventory.servers().stream()
+        .flatMap(server -> of(server).stream())
+        .reduce(BigDecimal.ZERO, BigDecimal::max);
+  }
+
   Optional<Offer> find(String type, String location) {
     return offers.stream()
         .filter(offer -> offer.type().equals(type) && offer.location().equals(location))

@@ -1,7 +1,9 @@
 package dev.mainstay.features.servers;
 
 import dev.mainstay.cluster.discovery.FindNodes;
+import dev.mainstay.cluster.logbook.Logbook;
 import dev.mainstay.cluster.logbook.LogbookStore;
+import dev.mainstay.cluster.logbook.LoggedSpec;
 import dev.mainstay.features.servers.Inventory.State;
 import dev.mainstay.features.servers.providers.Provider;
 import dev.mainstay.features.servers.providers.Server;
@@ -147,8 +149,8 @@ public record TakeInventory(
   }
 
   /**
-   * The stored configuration lags during a replacement by autopilot, and after the restore of an
-   * older backup.
+   * The stored configuration lags during a replacement or an upgrade by autopilot, and after the
+   * restore of an older backup.
    */
   private Inventory withRecentChanges(Inventory inventory, NodeSpec master)
       throws InterruptedException {
@@ -159,7 +161,9 @@ public record TakeInventory(
     if (unused.isEmpty()) {
       return inventory;
     }
-    Set<String> retired = new LogbookStore(hosts).read(List.of(master)).logbook().retired();
+    Logbook logbook = new LogbookStore(hosts).read(List.of(master)).logbook();
+    Set<String> retired = logbook.retired();
+    Optional<ClusterSpec> logged = LoggedSpec.tryDecode(logbook);
     Set<NodeName> gone = inventory.unlisted();
     gone.retainAll(inventory.unreachable());
     // A newcomer in a complete cluster is left to the plan.
@@ -170,7 +174,9 @@ public record TakeInventory(
                 !retired.contains(member.name().value())
                     && !inventory.hasMember(member.name())
                     && NodeGroups.isInGroup(file, member.name())
-                    && (!gone.isEmpty() || inventory.hasUsed(file, member.name())))
+                    && (!gone.isEmpty()
+                        || inventory.hasUsed(file, member.name())
+                        || logged.flatMap(spec -> spec.node(member.name())).isPresent()))
             .toList();
     Map<NodeName, Integer> generations =
         new FindNodes(hosts)

@@ -9,8 +9,10 @@ import dev.mainstay.features.servers.providers.Server;
 import dev.mainstay.model.ClusterFile;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
+import dev.mainstay.model.file.ClusterFileText;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
+import dev.mainstay.model.provider.SshPublicKey;
 import dev.mainstay.ssh.GeneratedKey;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -26,6 +28,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PlanServersTest {
   private static final Prices PRICES =
@@ -257,5 +261,46 @@ final class PlanServersTest {
     create(2, "b", "old");
     assertThat(plan(scaled(0, 5)).members()).hasSize(2);
     assertThat(plan(scaled(0, 5)).isEmpty()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LOST, m9, 3", "RUNNING, m1, 1", "RUNNING, m9, 0"})
+  void theLostNodesOfAScaledGroupGetSuccessorsInARebuildOrOnRequest(
+      Inventory.State state, String replaced, int orders) {
+    running("a", "b", "c");
+    servers.clear();
+    Inventory inventory =
+        new Inventory(
+            "id",
+            true,
+            state,
+            members,
+            Map.of("m", last),
+            servers,
+            members.stream().map(Member::name).collect(Collectors.toSet()),
+            "");
+    assertThat(
+            new PlanServers(scaled(0, 5), inventory, PRICES, data)
+                .plan(Set.of(), Set.of(new NodeName(replaced)))
+                .orders())
+        .hasSize(orders);
+  }
+
+  /**
+   * Autopilot would otherwise check its readiness again after each inventory, and after each
+   * scaling action.
+   */
+  @Test
+  void neitherANewInventoryNorGrowthLooksLikeAnEditOfTheFile() {
+    running("a");
+    ClusterSpec file = scaled(0, 5);
+    ClusterSpec remembered = inventory().current(file);
+    running("b");
+    ClusterSpec stored =
+        NodeGroups.withAdministrators(
+            file, List.of(SshPublicKey.parse(GeneratedKey.create().publicKey()).orElseThrow()));
+    ClusterSpec fresh = inventory().running(stored).current(file);
+    assertThat(ClusterFileText.of(NodeGroups.withoutScaledNodes(fresh)))
+        .isEqualTo(ClusterFileText.of(NodeGroups.withoutScaledNodes(remembered)));
   }
 }

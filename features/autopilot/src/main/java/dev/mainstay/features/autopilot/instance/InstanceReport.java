@@ -107,7 +107,7 @@ record InstanceReport(
         .map(OWN_JAR::matcher)
         .filter(Matcher::find)
         .map(jar -> Version.parse(jar.group(1)))
-        .findFirst();
+        .max(Version::compareTo);
   }
 
   /** The entries of its bundle cache. */

@@ -102,7 +102,8 @@ public final class Decide {
       boolean mayGrow =
           moves.isEmpty()
               && replacements.isEmpty()
-              && logbook.pending().stream().allMatch(change -> change.kind() == Kind.UPGRADE);
+              && Change.find(logbook.pending(), Kind.UPGRADE).isPresent()
+              && !logbook.repairsDuringUpgrade(logbook.pending());
       List<Change> growth = mayGrow ? scaling().growth() : List.of();
       return growth.isEmpty()
           ? resume(moves, replacements)

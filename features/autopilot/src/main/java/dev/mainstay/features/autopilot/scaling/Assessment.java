@@ -2,6 +2,7 @@ package dev.mainstay.features.autopilot.scaling;
 
 import dev.mainstay.cluster.logbook.Logbook;
 import dev.mainstay.features.servers.Inventory;
+import dev.mainstay.features.servers.OwnLoadBalancer;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.GoDuration;
 import dev.mainstay.model.NodeName;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -80,6 +82,7 @@ public record Assessment(
           growth.mispredicted().getOrDefault(idle.member().node().orElseThrow().name(), Set.of());
       idle.obstacle()
           .or(() -> unfinished.whyNotRemove(name, now))
+          .or(() -> whyServing(spec, inventory, idle.member()))
           .ifPresentOrElse(
               why -> problems.add(stays(name, "stays, because " + why)),
               () ->
@@ -91,6 +94,16 @@ public record Assessment(
     }
     return new Assessment(
         unfinished.growth(growth.orders(), now), unfinished.leaving(now), unneeded, problems);
+  }
+
+  private static Optional<String> whyServing(
+      ClusterSpec spec, Inventory inventory, Group.Member member) {
+    return inventory
+        .balancer()
+        .filter(balancer ->
+            OwnLoadBalancer.isWanted(spec)
+                && member.server().filter(balancer::dependsOn).isPresent())
+        .map(_ -> "the load balancer has no other healthy target");
   }
 
   /**

@@ -55,7 +55,7 @@ record Group(
     /** Whether it counts toward the minimum of its group. */
     boolean isServing() {
       return node.filter(Node::isInService).isPresent()
-          && server.filter(one -> !Labels.isLeaving(one)).isPresent();
+          && server.filter(one -> !Labels.isLeaving(one) && !Labels.isJoining(one)).isPresent();
     }
 
     boolean isStarting(Instant now) {

@@ -10,6 +10,7 @@ import dev.mainstay.model.MachineSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.provider.NodeGroups;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -34,6 +35,8 @@ public final class Supply {
   private final Set<String> onTrial = new HashSet<>();
   private final boolean hasLimit;
 
+  private final boolean keepsReserve;
+
   /** What {@code maxMonthly} leaves; empty if a price is unknown. */
   private Optional<BigDecimal> left;
 
@@ -48,7 +51,12 @@ public final class Supply {
     this.holds = holds;
     Optional<Integer> limit = spec.get(NodeGroups.KEY).maxMonthly();
     this.hasLimit = limit.isPresent();
-    this.left = limit.flatMap(most -> prices.of(inventory).map(BigDecimal.valueOf(most)::subtract));
+    this.keepsReserve = spec.get(AutopilotKeys.AUTOPILOT).replace().isPresent();
+    // The server of a dead node still counts when its successor is ordered.
+    BigDecimal reserve = keepsReserve ? prices.dearestOf(inventory) : BigDecimal.ZERO;
+    this.left =
+        limit.flatMap(
+            most -> prices.of(inventory).map(BigDecimal.valueOf(most).subtract(reserve)::subtract));
     for (Group group : groups) {
       locations.put(
           group.name(),
@@ -123,7 +131,10 @@ public final class Supply {
         left.flatMap(rest -> offer.monthly().map(rest::subtract))
             .filter(rest -> rest.signum() >= 0)
             .isPresent();
-    return Optional.of("would exceed `provider.maxMonthly`").filter(_ -> hasLimit && !isAffordable);
+    return Optional.of(
+            "would exceed `provider.maxMonthly`"
+                + (keepsReserve ? ", of which the price of one server is kept for a repair" : ""))
+        .filter(_ -> hasLimit && !isAffordable);
   }
 
   /**

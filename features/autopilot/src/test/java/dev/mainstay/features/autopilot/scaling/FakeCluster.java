@@ -9,6 +9,7 @@ import dev.mainstay.controller.api.Pod;
 import dev.mainstay.features.servers.Inventory;
 import dev.mainstay.features.servers.Member;
 import dev.mainstay.features.servers.Prices;
+import dev.mainstay.features.servers.providers.LoadBalancer;
 import dev.mainstay.features.servers.providers.Offer;
 import dev.mainstay.features.servers.providers.Provider;
 import dev.mainstay.features.servers.providers.Server;
@@ -59,8 +60,13 @@ final class FakeCluster implements Load {
   Instant now = START;
   boolean isBilledHourly;
   String doubt = "";
+  Optional<LoadBalancer> balancer = Optional.empty();
 
   FakeCluster(String provider, String workers) {
+    this(provider, workers, "autopilot: {scale: {}}");
+  }
+
+  FakeCluster(String provider, String workers, String keys) {
     ClusterFile.Decoded decoded =
         ClusterFile.decode(
             """
@@ -69,9 +75,9 @@ final class FakeCluster implements Load {
             provider: {id: i, command: /p, machine: {type: [small, large], locations: [a, b], image: i}%s}
             masters: {m1: 192.0.2.1}
             workers: {%s}
-            autopilot: {scale: {}}
+            %s
             """
-                .formatted(provider, workers),
+                .formatted(provider, workers, keys),
             Path.of("/cluster.yaml"),
             Path.of("/"));
     spec =
@@ -251,14 +257,15 @@ final class FakeCluster implements Load {
   @Override
   public Inventory inventory() {
     return new Inventory(
-        "i",
-        true,
-        Inventory.State.RUNNING,
-        List.of(),
-        spec.get(NodeGroups.KEY).lastNumbers(),
-        servers,
-        Set.of(),
-        doubt);
+            "i",
+            true,
+            Inventory.State.RUNNING,
+            List.of(),
+            spec.get(NodeGroups.KEY).lastNumbers(),
+            servers,
+            Set.of(),
+            doubt)
+        .withBalancer(balancer);
   }
 
   @Override

@@ -236,4 +236,15 @@ final class GrowTest {
     assertThat(Memory.of(List.of(yaml(memory.store().body())))).isEqualTo(memory);
     assertThat(Memory.of(List.of(yaml("data: {memory.json: '{'}")))).isEqualTo(Memory.NONE);
   }
+
+  @Test
+  void leavesThePriceOfTheDearestServerForARepair() throws Exception {
+    FakeCluster cluster =
+        new FakeCluster(", maxMonthly: 50", APP, "autopilot: {scale: {}, replace: {}}")
+            .knowing("small");
+    cluster.order("other", "large", "a");
+    cluster.add("web", 9, "", cpu("2"));
+    assertThat(orders(cluster)).hasSize(2);
+    assertThat(cluster.explanation()).contains("kept for a repair");
+  }
 }

@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.controller.api.DisruptionBudget;
 import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.controller.api.Pod;
+import dev.mainstay.features.servers.providers.LoadBalancer;
 import dev.mainstay.model.autopilot.Change;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -146,5 +149,30 @@ final class ShrinkTest {
     assertThat(cluster.awaitRemoval(Duration.ofMinutes(2)))
         .map(Change::node)
         .containsExactly("app8");
+  }
+
+  @Test
+  void theOnlyHealthyTargetOfTheLoadBalancerStays() throws Exception {
+    FakeCluster site =
+        new FakeCluster(
+            "",
+            "app: {count: {min: 1, max: 5}}",
+            "autopilot: {scale: {}}\naddons: {ingress: {expose: provider}}");
+    Stream.of("app1", "app2", "app3").forEach(name -> site.join(name, "small", "a"));
+    site.balancer =
+        Optional.of(
+            new LoadBalancer(
+                "",
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                Map.of("app1", "healthy", "app2", "unhealthy"),
+                Map.of(),
+                true));
+    assertThat(site.assess().unneeded())
+        .extracting(node -> node.name().value())
+        .containsExactly("app3", "app2");
+    assertThat(site.explanation())
+        .contains("app1 is idle, but stays, because the load balancer has no other healthy target");
   }
 }

@@ -14,6 +14,7 @@ import dev.mainstay.controller.verdict.State;
 import dev.mainstay.controller.verdict.Taints;
 import dev.mainstay.features.autopilot.policy.Decide;
 import dev.mainstay.features.autopilot.replacement.Replacements;
+import dev.mainstay.features.autopilot.scaling.Scaler;
 import dev.mainstay.features.autopilot.simulation.SimulatedPods.Kind;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
@@ -425,5 +426,24 @@ final class ScenarioTest {
     SimulatedObservations seen = new SimulatedObservations(world, world.wired);
     assertThat(Decide.next(seen.spec(), failed, seen, start.plusSeconds(59)).changes()).isEmpty();
     assertThat(Decide.next(seen.spec(), failed, seen, start.plusSeconds(60)).changes()).hasSize(1);
+  }
+
+  @Test
+  void growthWaitsForTheRepairsOfAnUnfinishedUpgradeButNotForItsEnd() throws InterruptedException {
+    use(3, 4, 1, 0, true);
+    pass(200);
+    world.lose(world.machine("m1"));
+    pass(200);
+    Logbook waiting = world.autopilot.logbook;
+    assertThat(waiting.pending())
+        .extracting(Change::kind)
+        .containsExactly(Change.Kind.UPGRADE, Change.Kind.REPLACE);
+    Change growth = new Change(Change.Kind.GROW, "app1", "shop/web", "small in a");
+    world.needs = new Scaler.Needs(List.of(growth), List.of(), List.of());
+    SimulatedObservations seen = world.autopilot.seen();
+    Instant now = world.time.instant();
+    assertThat(Decide.next(seen.spec(), waiting, seen, now).changes()).endsWith(growth);
+    Logbook interrupted = waiting.start(waiting.pending(), now);
+    assertThat(Decide.next(seen.spec(), interrupted, seen, now).changes()).doesNotContain(growth);
   }
 }

@@ -216,6 +216,6 @@ record SimulatedObservations(World world, ClusterSpec spec) implements Observati
 
   @Override
   public Scaler.Needs scaling() {
-    return Scaler.Needs.NONE;
+    return world.needs;
   }
 }

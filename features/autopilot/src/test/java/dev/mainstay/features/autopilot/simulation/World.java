@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.cluster.etcd.members.Quorum;
 import dev.mainstay.cluster.fixture.Fixture;
+import dev.mainstay.features.autopilot.scaling.Scaler;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -67,6 +68,8 @@ final class World {
 
   /** A controller reads it when it starts. */
   long evictAfter = 30_000;
+
+  Scaler.Needs needs = Scaler.Needs.NONE;
 
   World(long seed, Setup setup, Regression regression) {
     this.random = new SplittableRandom(seed);

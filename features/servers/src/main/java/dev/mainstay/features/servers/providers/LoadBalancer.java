@@ -66,6 +66,14 @@ public record LoadBalancer(
     return !server.isEmpty() && !targets.containsKey(server);
   }
 
+  /** Whether {@code server} is a target, and no other one could take its requests. */
+  public boolean dependsOn(Server server) {
+    return targets.containsKey(server.id())
+        && targets.entrySet().stream()
+            .allMatch(target ->
+                target.getKey().equals(server.id()) || target.getValue().equals("unhealthy"));
+  }
+
   /** What still holds while the provider does not respond. */
   public LoadBalancer withUnknownHealth() {
     Map<String, String> unknown = new HashMap<>(targets);
