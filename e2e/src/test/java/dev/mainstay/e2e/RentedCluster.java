@@ -92,6 +92,10 @@ final class RentedCluster implements AutoCloseable {
 
   /** Runs pods that each need a node with the label {@code tier: app} for themselves. */
   void load(int pods) {
+    load(cluster, pods);
+  }
+
+  static void load(Cluster cluster, int pods) {
     cluster.kubectl(
         """
         apply -f - <<'EOF'

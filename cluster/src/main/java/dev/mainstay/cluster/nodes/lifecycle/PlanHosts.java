@@ -256,6 +256,9 @@ public final class PlanHosts {
       NodeSpec node, HostFacts host, List<Artifact> lacking, boolean fresh, Set<String> after) {
     boolean upgrades = upgraded.contains(node.name());
     boolean keepsRunning = upgrades || areAddons(host, lacking);
+    // An upgrade that stops before its first node leaves a newer kubeadm, which no service runs.
+    boolean isOnlyKubeadm =
+        lacking.stream().allMatch(artifact -> artifact.name().equals("kubeadm"));
     return draft.add(
         facts.changesRole(node) ? CHANGE_ROLE : DELIVER,
         Steps.onNode(
@@ -265,7 +268,7 @@ public final class PlanHosts {
             transfer(host, lacking)
                 + (upgrades ? "" : " and install them")
                 + (replacesController(host, lacking) ? "; restart the node controller" : ""),
-            fresh || keepsRunning ? Disruption.NONE : Disruption.NODE,
+            fresh || keepsRunning || isOnlyKubeadm ? Disruption.NONE : Disruption.NODE,
             after,
             new DeliveryAction.Deliver(
                 node,
