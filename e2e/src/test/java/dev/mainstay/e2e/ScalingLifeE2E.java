@@ -133,6 +133,10 @@ final class ScalingLifeE2E {
     System.out.println(CLUSTER.succeeds("etcd", "restore", backup, "--yes"));
     CLUSTER.succeeds("autopilot", "resume");
     System.out.println(CLUSTER.mainstay("autopilot", "--once"));
+    // The backup says that the deleted node is Ready, and an apply refuses to remove such a node.
+    await()
+        .atMost(Duration.ofMinutes(3))
+        .until(() -> CLUSTER.kubectl("get nodes").contains("NotReady"));
     System.out.println(CLUSTER.succeeds("apply", "--yes"));
     CLUSTER.kubectl("rollout status deployment/load --timeout 4m");
     assertThat(servers()).isEqualTo(current);

@@ -33,6 +33,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Plans that deliver the artifacts of add-ons to running nodes. */
 final class PlanAddonArtifactsTest extends PlannerCase {
@@ -135,13 +137,17 @@ final class PlanAddonArtifactsTest extends PlannerCase {
     assertThat(waits(plan, "hosts/deliver/m2", "hosts/images/m1")).isTrue();
   }
 
-  @Test
-  void aMissingKubernetesBinaryStillDisruptsItsNode() {
+  @ParameterizedTest
+  @CsvSource({"a, NONE", "ab, NODE"})
+  void missingPartsOfTheBundleDisruptTheirNodeExceptForKubeadm(String digits, Disruption expected) {
     Plan<Action> plan =
-        planWith(SPEC, List.of(HELM), host -> host.artifacts.remove("a".repeat(64)));
+        planWith(
+            SPEC,
+            List.of(),
+            host -> host.artifacts.removeIf(sha256 -> digits.contains(sha256.substring(0, 1))));
 
     assertThat(delivery(plan, "m1").binariesWait()).isFalse();
-    assertThat(step(plan, "hosts/deliver/m1").disrupts()).isEqualTo(Disruption.NODE);
+    assertThat(step(plan, "hosts/deliver/m1").disrupts()).isEqualTo(expected);
   }
 
   @Test
