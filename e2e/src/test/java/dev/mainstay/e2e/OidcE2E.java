@@ -24,18 +24,20 @@ final class OidcE2E {
       Path.of(System.getenv("XDG_CACHE_HOME"), "mainstay", "oidc", "bin");
 
   /** The hash is that of "password". */
-  private static final String DEX =
-      """
-      issuer: %s
-      storage: {type: memory}
-      web: {https: ':5556', tlsCert: /srv/ca.pem, tlsKey: /srv/key.pem}
-      expiry: {idTokens: 30s}
-      oauth2: {passwordConnector: local}
-      staticClients: [{id: kubernetes, name: Kubernetes, public: true}]
-      enablePasswordDB: true
-      staticPasswords:
-        - {email: ann@example.com, hash: '$2a$10$2b2cU8CPhOTaGrs1HRQuAueS7JTT5ZHsHSzYiFPm1leZck7Mc8T4W', username: ann, userID: '1', groups: [developers, 'system:masters']}
-      """;
+  private static String dexConfig(String issuer) {
+    return """
+    issuer: %s
+    storage: {type: memory}
+    web: {https: ':5556', tlsCert: /srv/ca.pem, tlsKey: /srv/key.pem}
+    expiry: {idTokens: 30s}
+    oauth2: {passwordConnector: local}
+    staticClients: [{id: kubernetes, name: Kubernetes, public: true}]
+    enablePasswordDB: true
+    staticPasswords:
+      - {email: ann@example.com, hash: '$2a$10$2b2cU8CPhOTaGrs1HRQuAueS7JTT5ZHsHSzYiFPm1leZck7Mc8T4W', username: ann, userID: '1', groups: [developers, 'system:masters']}
+    """
+        .formatted(issuer);
+  }
 
   @AfterEach
   void delete() {
@@ -65,8 +67,7 @@ final class OidcE2E {
     String issuer = "https://" + address + ":5556";
     Path file = CLUSTER.playground.clusterFile();
     CLUSTER.copy(TOOLS.resolve("dex"), "m1", "/srv/dex");
-    CLUSTER.copy(
-        Files.writeString(scratch.resolve("dex.yaml"), DEX.formatted(issuer)), "m1", "/srv");
+    CLUSTER.copy(Files.writeString(scratch.resolve("dex.yaml"), dexConfig(issuer)), "m1", "/srv");
     Files.writeString(
         file.resolveSibling("ca.pem"),
         CLUSTER.on(

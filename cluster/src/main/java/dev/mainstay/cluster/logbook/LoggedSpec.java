@@ -13,7 +13,7 @@ public final class LoggedSpec {
   private LoggedSpec() {}
 
   static boolean isReadable(Logbook logbook) {
-    return !logbook.exists() || tryDecode(logbook.applied().file(), "").isPresent();
+    return !logbook.exists() || tryDecode(logbook).isPresent();
   }
 
   private static Optional<ClusterSpec> tryDecode(String text, String variant) {

@@ -8,7 +8,6 @@ import dev.mainstay.cli.terminal.Session;
 import dev.mainstay.cli.terminal.Terminal;
 import dev.mainstay.cli.text.PlanText;
 import dev.mainstay.cli.text.ResultText;
-import dev.mainstay.cluster.lock.LockError;
 import dev.mainstay.cluster.plan.Action;
 import dev.mainstay.engine.RunListener;
 import dev.mainstay.features.autopilot.run.Heartbeat;
@@ -68,7 +67,7 @@ final class AutopilotView implements RunObserver {
   }
 
   void failed(Failure cause) {
-    if (cause.code() == LockError.CLUSTER_LOCKED) {
+    if (cause.code().id().equals("cluster-locked")) {
       log("Another run has taken the cluster lock first, so this instance has changed nothing.");
     } else if (!cause.text().equals(failure)) {
       log(cause.report());

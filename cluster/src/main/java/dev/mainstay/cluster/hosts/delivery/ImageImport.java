@@ -66,11 +66,11 @@ final class ImageImport {
   }
 
   private String stream(NodeSpec node, Artifact image) throws InterruptedException {
-    Optional<Problem> problem =
-        DAMAGE.computeIfAbsent(
-            new Copy(image, bundle.path(image), bundle.path(image).toFile().lastModified()),
-            _ -> bundle.verify(image));
+    Copy file = new Copy(image, bundle.path(image), bundle.path(image).toFile().lastModified());
+    Optional<Problem> problem = DAMAGE.computeIfAbsent(file, _ -> bundle.verify(image));
     if (problem.isPresent()) {
+      // A read error may pass.
+      DAMAGE.remove(file);
       throw new Failure.Failed(
           problem.get().code(),
           problem.get().where(),
