@@ -10,7 +10,6 @@ import dev.mainstay.model.Problem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,17 +33,12 @@ final class ImageImport {
   /** One image arrives while another one is unpacked. */
   private static final int STREAMS = 2;
 
-  /**
-   * The files that this process has verified, so that autopilot does not repeat that for each new
-   * node.
-   */
-  private static final Map<Copy, Optional<Problem>> DAMAGE = new ConcurrentHashMap<>();
-
-  /** The time matters, because a bundle may be replaced. */
-  private record Copy(Artifact image, Path file, long modified) {}
-
   private final Bundle bundle;
   private final RemoteScripts remote;
+
+  /** By artifact and modification time, because a bundle may be replaced during a run. */
+  private final Map<Map.Entry<Artifact, Long>, Optional<Problem>> damage =
+      new ConcurrentHashMap<>();
 
   ImageImport(Bundle bundle, RemoteScripts remote) {
     this.bundle = bundle;
@@ -66,11 +60,11 @@ final class ImageImport {
   }
 
   private String stream(NodeSpec node, Artifact image) throws InterruptedException {
-    Copy file = new Copy(image, bundle.path(image), bundle.path(image).toFile().lastModified());
-    Optional<Problem> problem = DAMAGE.computeIfAbsent(file, _ -> bundle.verify(image));
+    Optional<Problem> problem =
+        damage.computeIfAbsent(
+            Map.entry(image, bundle.path(image).toFile().lastModified()),
+            _ -> bundle.verify(image));
     if (problem.isPresent()) {
-      // A read error may pass.
-      DAMAGE.remove(file);
       throw new Failure.Failed(
           problem.get().code(),
           problem.get().where(),

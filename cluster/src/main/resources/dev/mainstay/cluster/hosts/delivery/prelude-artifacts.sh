@@ -17,7 +17,7 @@ take_artifact() {
     mv "$file.part" "$file.gz.part"
     gzip -dc < "$file.gz.part" > "$file.part" || not_whole "$2" "$3"
   fi
-  "${verify:-keep_verified}" "$1" "$2"
+  keep_verified "$1" "$2"
 }
 # Renames $store/$1.part to its final name if its SHA-256 is $1, and fails otherwise. $2: the name of the artifact.
 keep_verified() {
@@ -25,16 +25,6 @@ keep_verified() {
   got=$(digest < "$file.part")
   [ "$got" = "$1" ] || { rm -f "$store"/*.part; die "$2 arrived with SHA-256 $got instead of $1" 65; }
   mv "$file.part" "$file"
-}
-# The same in the background, while the next artifact arrives.
-start_verification() {
-  await_verification
-  keep_verified "$@" &
-  verification=$!
-}
-await_verification() {
-  [ -z "${verification:-}" ] || wait "$verification" || exit
-  verification=
 }
 # Fails if the store is known to have no room for $1, whose size is $2 bytes.
 need_room() {
@@ -45,7 +35,6 @@ need_room() {
 }
 # Fails because the artifact $1, whose size is $2 bytes, did not arrive completely.
 not_whole() {
-  await_verification
   rm -f "$store"/*.part
   need_room "$1" "$2"
   [ -z "${peer:-}" ] || fail peer-transfer-stalled "$1 did not arrive completely: the transfer from $peer stalled or was closed" 75

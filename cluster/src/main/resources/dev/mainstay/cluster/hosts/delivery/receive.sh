@@ -53,8 +53,6 @@ install_archives() {
   done < "$store/index"
 }
 slow=
-# shellcheck disable=SC2034  # take_artifact reads it
-[ "$2" = share ] || verify=start_verification
 while read -r state sha256 size kind name destination <&3; do
   [ "$state" != send ] || take_artifact "$sha256" "$name" "$size"
   if [ "$2" = share ]; then
@@ -69,9 +67,8 @@ while read -r state sha256 size kind name destination <&3; do
     # should this run break off, the next one needs the host tools to pass on what is here
     [ -z "$slow" ] || [ "$kind" != archive ] || install_archives
   fi
-  rm -f "$store"/*.gz.part
+  rm -f "$store"/*.part
 done 3< "$store/index"
-await_verification
 # over a fast line the others get them as this host did
 if [ -n "$slow" ]; then echo "kept for others"; elif ! is_sharing; then rm -rf $shared; fi
 
