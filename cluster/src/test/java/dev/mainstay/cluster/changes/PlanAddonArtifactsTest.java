@@ -137,22 +137,13 @@ final class PlanAddonArtifactsTest extends PlannerCase {
     assertThat(waits(plan, "hosts/deliver/m2", "hosts/images/m1")).isTrue();
   }
 
-  @Test
-  void aMissingKubernetesBinaryStillDisruptsItsNode() {
-    Plan<Action> plan =
-        planWith(SPEC, List.of(HELM), host -> host.artifacts.remove("a".repeat(64)));
-
-    assertThat(delivery(plan, "m1").binariesWait()).isFalse();
-    assertThat(step(plan, "hosts/deliver/m1").disrupts()).isEqualTo(Disruption.NODE);
-  }
-
   @ParameterizedTest
   @CsvSource({"a, NONE", "ab, NODE"})
   void missingPartsOfTheBundleDisruptTheirNodeExceptForKubeadm(String digits, Disruption expected) {
     Plan<Action> plan =
         planWith(
             SPEC,
-            List.of(),
+            List.of(HELM),
             host -> host.artifacts.removeIf(sha256 -> digits.contains(sha256.substring(0, 1))));
 
     assertThat(delivery(plan, "m1").binariesWait()).isFalse();

@@ -257,8 +257,9 @@ public final class PlanHosts {
     boolean upgrades = upgraded.contains(node.name());
     boolean keepsRunning = upgrades || areAddons(host, lacking);
     // An upgrade that stops before its first node leaves a newer kubeadm, which no service runs.
-    boolean isOnlyKubeadm =
-        lacking.stream().allMatch(artifact -> artifact.name().equals("kubeadm"));
+    boolean restartsNothing =
+        areAddons(
+            host, lacking.stream().filter(artifact -> !artifact.name().equals("kubeadm")).toList());
     return draft.add(
         facts.changesRole(node) ? CHANGE_ROLE : DELIVER,
         Steps.onNode(
@@ -268,7 +269,7 @@ public final class PlanHosts {
             transfer(host, lacking)
                 + (upgrades ? "" : " and install them")
                 + (replacesController(host, lacking) ? "; restart the node controller" : ""),
-            fresh || keepsRunning || isOnlyKubeadm ? Disruption.NONE : Disruption.NODE,
+            fresh || upgrades || restartsNothing ? Disruption.NONE : Disruption.NODE,
             after,
             new DeliveryAction.Deliver(
                 node,
