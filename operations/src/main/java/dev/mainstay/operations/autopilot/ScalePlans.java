@@ -32,6 +32,7 @@ import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.autopilot.Change;
+import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.model.provider.NodeGroup;
 import dev.mainstay.model.provider.NodeGroups;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -136,7 +137,11 @@ record ScalePlans(ManagedCluster cluster, TaskPlans before) {
     ServerPlan servers =
         new ServerPlan(
                 inventory.members(), creations, List.of(), List.of(), Optional.empty(), false)
-            .within(spec.get(NodeGroups.KEY).maxMonthly(), inventory, prices);
+            .within(
+                spec.get(NodeGroups.KEY).maxMonthly(),
+                inventory,
+                prices,
+                spec.get(AutopilotKeys.AUTOPILOT).replace().isPresent());
     Failure.throwIfPresent(servers.shortage());
     Plan<Action> plan =
         new ServerSteps(servers(inventory), prices)

@@ -189,6 +189,12 @@ public record ServerPlan(
    * choices exceed it, nothing is ordered.
    */
   public ServerPlan within(Optional<Integer> maxMonthly, Inventory inventory, Prices prices) {
+    return within(maxMonthly, inventory, prices, false);
+  }
+
+  /** With {@code keepsReserve}, alternatives also leave the price of the dearest server unused. */
+  public ServerPlan within(
+      Optional<Integer> maxMonthly, Inventory inventory, Prices prices, boolean keepsReserve) {
     if (maxMonthly.isEmpty() || (orders().isEmpty() && prices.newBalancer().isEmpty())) {
       return this;
     }
@@ -210,8 +216,14 @@ public record ServerPlan(
               "No server was created. Raise or remove the limit, ask for less, or delete stray"
                   + " servers."));
     }
+    BigDecimal dearest =
+        orders().stream()
+            .flatMap(order -> order.offers().getFirst().monthly().stream())
+            .reduce(prices.dearestOf(inventory), BigDecimal::max);
     BigDecimal slack =
-        left.get().divide(BigDecimal.valueOf(Math.max(1, orders().size())), RoundingMode.DOWN);
+        left.get()
+            .subtract(keepsReserve ? dearest.min(left.get()) : BigDecimal.ZERO)
+            .divide(BigDecimal.valueOf(Math.max(1, orders().size())), RoundingMode.DOWN);
 
     return new ServerPlan(
         members,

@@ -161,6 +161,22 @@ final class PlanServersTest {
     assertThat(repair.within(Optional.of(35), inventory(), PRICES).creations().getFirst().offers())
         .extracting(Offer::type)
         .contains("large");
+    assertThat(
+            repair
+                .within(Optional.of(39), inventory(), PRICES, true)
+                .creations()
+                .getFirst()
+                .offers())
+        .extracting(Offer::type)
+        .containsOnly("small");
+    assertThat(
+            repair
+                .within(Optional.of(40), inventory(), PRICES, true)
+                .creations()
+                .getFirst()
+                .offers())
+        .extracting(Offer::type)
+        .contains("large");
   }
 
   @Test

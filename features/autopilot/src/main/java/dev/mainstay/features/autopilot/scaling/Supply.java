@@ -40,6 +40,9 @@ public final class Supply {
   /** What {@code maxMonthly} leaves; empty if a price is unknown. */
   private Optional<BigDecimal> left;
 
+  /** The highest price of a server, including those that were taken. */
+  private BigDecimal dearest;
+
   /** {@code holds} has the reason why a group must not grow now, by its name. */
   Supply(
       ClusterSpec spec,
@@ -52,11 +55,8 @@ public final class Supply {
     Optional<Integer> limit = spec.get(NodeGroups.KEY).maxMonthly();
     this.hasLimit = limit.isPresent();
     this.keepsReserve = spec.get(AutopilotKeys.AUTOPILOT).replace().isPresent();
-    // The server of a dead node still counts when its successor is ordered.
-    BigDecimal reserve = keepsReserve ? prices.dearestOf(inventory) : BigDecimal.ZERO;
-    this.left =
-        limit.flatMap(
-            most -> prices.of(inventory).map(BigDecimal.valueOf(most).subtract(reserve)::subtract));
+    this.dearest = prices.dearestOf(inventory);
+    this.left = limit.flatMap(most -> prices.of(inventory).map(BigDecimal.valueOf(most)::subtract));
     for (Group group : groups) {
       locations.put(
           group.name(),
@@ -128,13 +128,18 @@ public final class Supply {
       return Optional.of("is sold out");
     }
     boolean isAffordable =
-        left.flatMap(rest -> offer.monthly().map(rest::subtract))
+        left.flatMap(rest -> offer.monthly().map(this::withReserve).map(rest::subtract))
             .filter(rest -> rest.signum() >= 0)
             .isPresent();
     return Optional.of(
             "would exceed `provider.maxMonthly`"
                 + (keepsReserve ? ", of which the price of one server is kept for a repair" : ""))
         .filter(_ -> hasLimit && !isAffordable);
+  }
+
+  /** The server of a dead node still counts when its successor is ordered. */
+  private BigDecimal withReserve(BigDecimal price) {
+    return keepsReserve ? price.add(price.max(dearest)) : price;
   }
 
   /**
@@ -148,6 +153,7 @@ public final class Supply {
     usedBy(group).add(offer.location());
     numbers.merge(group.name(), 1, Integer::sum);
     left = left.flatMap(rest -> offer.monthly().map(rest::subtract));
+    dearest = offer.monthly().orElse(dearest).max(dearest);
     if (!group.shapes().containsKey(offer.type())) {
       onTrial.add(group.name());
     }

@@ -247,4 +247,14 @@ final class GrowTest {
     assertThat(orders(cluster)).hasSize(2);
     assertThat(cluster.explanation()).contains("kept for a repair");
   }
+
+  @ParameterizedTest
+  @CsvSource({"9, 0", "10, 1", "19, 2"})
+  void aGroupThatGrowsFromZeroLeavesThePriceOfItsOwnServer(int limit, int count) throws Exception {
+    FakeCluster cluster =
+        new FakeCluster(", maxMonthly: " + limit, APP, "autopilot: {scale: {}, replace: {}}")
+            .knowing("small");
+    cluster.add("web", 9, "", cpu("2"));
+    assertThat(orders(cluster)).hasSize(count);
+  }
 }
