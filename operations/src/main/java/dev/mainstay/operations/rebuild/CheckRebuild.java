@@ -92,7 +92,9 @@ public record CheckRebuild(ManagedCluster cluster, RebuildRequest request) {
                   problems,
                   () ->
                       RebuildServers.checkOffers(
-                          ProvidedCluster.of(cluster).orElseThrow(), source));
+                          ProvidedCluster.of(cluster).orElseThrow(),
+                          source.contents().configuration(),
+                          source.backup().clusterId()));
       return new CheckReport(
           spec.name().value(),
           now,

@@ -120,20 +120,26 @@ public record ProvidedCluster(ManagedCluster cluster, Provider provider) {
    * then get names that the cluster has never used, and surviving ones are recognized.
    */
   void learnFrom(ClusterSpec stored, String clusterId) {
-    Inventory backedUp =
-        new StoredCluster(stored.masters().getFirst(), clusterId, stored).asInventory(file());
-    String id =
-        Optional.of(file().get(NodeGroups.KEY).id())
-            .filter(given -> !given.isEmpty())
-            .orElse(backedUp.id());
+    Inventory backedUp = inBackup(Optional.of(stored), clusterId);
     Inventory known = remembered().inventory();
     if (!known.isProven()
-        || (known.id().equals(id)
+        || (known.id().equals(backedUp.id())
             && known.last().entrySet().stream()
                 .allMatch(
                     last -> last.getValue() <= backedUp.last().getOrDefault(last.getKey(), 0)))) {
-      remember(backedUp.owning(id));
+      remember(backedUp);
     }
+  }
+
+  /** The members of a backup with the configuration {@code stored}, without any server. */
+  Inventory inBackup(Optional<ClusterSpec> stored, String clusterId) {
+    Inventory backedUp =
+        stored
+            .map(spec ->
+                new StoredCluster(spec.masters().getFirst(), clusterId, spec).asInventory(file()))
+            .orElse(Inventory.NONE.owning(clusterId));
+    String id = file().get(NodeGroups.KEY).id();
+    return id.isEmpty() ? backedUp : backedUp.owning(id);
   }
 
   /** The cluster as its file specifies it. */

@@ -8,6 +8,7 @@ import dev.mainstay.features.servers.Member;
 import dev.mainstay.features.servers.ServerFindings;
 import dev.mainstay.features.servers.ServerPlan;
 import dev.mainstay.features.servers.ServerSteps;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.NodeSpec;
@@ -44,20 +45,16 @@ public record RebuildServers(
   }
 
   /**
-   * The monthly list price of all servers, as if none existed. It orders nothing.
+   * The monthly list price of all servers, as if none existed. A scaled group has the size that it
+   * has in the backup. It orders nothing.
    *
    * @throws Failure if the provider would not accept the orders
    */
-  public static ServerPlan.Summary checkOffers(ProvidedCluster provided, RebuildSource source)
+  public static ServerPlan.Summary checkOffers(
+      ProvidedCluster provided, Optional<ClusterSpec> stored, String clusterId)
       throws InterruptedException {
-    String id =
-        Stream.concat(Stream.of(provided.file()), source.contents().configuration().stream())
-            .map(spec -> spec.get(NodeGroups.KEY).id())
-            .filter(known -> !known.isEmpty())
-            .findFirst()
-            .orElse(source.backup().clusterId());
     return new FindServerChanges(provided, RunOptions.NONE, Optional.empty())
-        .check(Inventory.NONE.owning(id));
+        .check(provided.inBackup(stored, clusterId));
   }
 
   /** Every machine that exists and that is or may become a node. */
