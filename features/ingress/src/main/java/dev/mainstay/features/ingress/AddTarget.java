@@ -36,12 +36,28 @@ import java.util.Set;
  *
  * @param timeout the longest wait for Traefik; zero if the load balancer has no target, so that no
  *     request can be disturbed
- * @param isOptional whether a failure is only a warning
  */
-record AddTarget(NodeSpec node, Duration timeout, boolean isOptional) implements RunnableAction {
+record AddTarget(NodeSpec node, Duration timeout, Purpose purpose) implements RunnableAction {
   static final String PHASE = "ingress/add-target";
 
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  /** Decides which failures are only a warning. */
+  enum Purpose {
+    /** An outage of the provider must not block the other changes to existing nodes. */
+    APPLY,
+    /** A repair must not wait for the provider. */
+    REPAIR,
+    /** Growth is tried again after a failure, which does not help if the load balancer is full. */
+    GROWTH;
+
+    static Purpose of(Scope scope) {
+      if (scope.includes(Scope.Work.LOAD_BALANCER)) {
+        return APPLY;
+      }
+      return Change.scales(scope.logged().orElse(List.of())) ? GROWTH : REPAIR;
+    }
+  }
 
   static void plan(Planning plan) {
     ClusterSpec spec = plan.spec();
@@ -50,12 +66,10 @@ record AddTarget(NodeSpec node, Duration timeout, boolean isOptional) implements
       return;
     }
     Scope scope = plan.input().scope();
-    boolean isForAll = scope.includes(Scope.Work.LOAD_BALANCER);
-    // A repair must not wait for the provider. Growth is tried again after a failure.
-    boolean isOptional = !isForAll && !Change.scales(scope.logged().orElse(List.of()));
+    Purpose purpose = Purpose.of(scope);
     boolean isFirst = balancer.get().targets().isEmpty();
     for (NodeSpec node : plan.facts().reachable(IngressSpec.of(spec).servingAmong(spec.nodes()))) {
-      if (balancer.get().lacks(node) && (isForAll || scope.adds(node.name()))) {
+      if (balancer.get().lacks(node) && (purpose == Purpose.APPLY || scope.adds(node.name()))) {
         plan.draft()
             .add(
                 PHASE,
@@ -64,7 +78,7 @@ record AddTarget(NodeSpec node, Duration timeout, boolean isOptional) implements
                 "add it to the load balancer" + (isFirst ? "" : " when its Traefik is ready"),
                 Disruption.NONE,
                 after(plan, node),
-                new AddTarget(node, isFirst ? Duration.ZERO : TIMEOUT, isOptional));
+                new AddTarget(node, isFirst ? Duration.ZERO : TIMEOUT, purpose));
       }
     }
   }
@@ -91,10 +105,15 @@ record AddTarget(NodeSpec node, Duration timeout, boolean isOptional) implements
               new OwnServers(ProviderTypes.of(spec), spec, spec.get(NodeGroups.KEY).id()))
           .add(node);
     } catch (Failure failure) {
-      // An outage of the provider must not block the other changes of an apply.
-      if (!isOptional
-          && !(context.facts().isProvisioned(node)
-              && failure.code() == ProviderError.PROVIDER_UNAVAILABLE)) {
+      boolean isWarning =
+          switch (purpose) {
+            case APPLY ->
+                context.facts().isProvisioned(node)
+                    && failure.code() == ProviderError.PROVIDER_UNAVAILABLE;
+            case REPAIR -> true;
+            case GROWTH -> failure.code() == ProviderError.PROVIDER_REFUSED;
+          };
+      if (!isWarning) {
         throw failure;
       }
       progress.warn(

@@ -21,6 +21,7 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.provider.NodeGroups;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,9 +113,7 @@ final class AddTargetTest {
         """);
     StepContext context = hosts.context(spec, facts(spec), bundle);
     return new AddTarget(
-            Fixture.node(spec, node),
-            Duration.ofMillis(1),
-            !scope.includes(Scope.Work.LOAD_BALANCER))
+            Fixture.node(spec, node), Duration.ofMillis(1), AddTarget.Purpose.of(scope))
         .run(context, shown::add);
   }
 
@@ -143,7 +142,7 @@ final class AddTargetTest {
             Plans.step(
                     plan(spec.with(LoadBalancer.KEY, Optional.of(empty))), AddTarget.PHASE + "/w2")
                 .action())
-        .isEqualTo(new AddTarget(waiting.node(), Duration.ZERO, false));
+        .isEqualTo(new AddTarget(waiting.node(), Duration.ZERO, AddTarget.Purpose.APPLY));
   }
 
   @ParameterizedTest
@@ -235,8 +234,27 @@ final class AddTargetTest {
     assertThat(shown).last().asString().contains("until the next apply", "is unavailable");
     StepContext context = new FakeHosts().context(spec, facts(spec), bundle);
     assertThatThrownBy(() ->
-            new AddTarget(Fixture.node(spec, JOINING), Duration.ZERO, false)
+            new AddTarget(Fixture.node(spec, JOINING), Duration.ZERO, AddTarget.Purpose.APPLY)
                 .run(context, shown::add))
         .hasMessageContaining("is unavailable");
+  }
+
+  @Test
+  void growthIsRepeatedAfterAnOutageButNotAfterARefusal(@TempDir Path directory) throws Exception {
+    scope = Scope.only(List.of(new Change(Change.Kind.GROW, "w1", "", "")));
+    assertThatThrownBy(() -> run(cluster("/usr/bin/false", "provider"), "w1"))
+        .hasMessageContaining("is unavailable");
+
+    Path program =
+        Files.writeString(
+            directory.resolve("provider"),
+            """
+            #!/bin/sh
+            cat > /dev/null
+            echo '{"error": {"code": "refused", "message": "it is full"}}'
+            """);
+    assertThat(program.toFile().setExecutable(true)).isTrue();
+    assertThat(run(cluster(program.toString(), "provider"), "w1")).isFalse();
+    assertThat(shown).last().asString().contains("until the next apply", "it is full");
   }
 }
