@@ -26,6 +26,7 @@ import dev.mainstay.features.servers.removal.ServerRemovalFeature.Permit;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
+import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.apply.NodeRound;
 import dev.mainstay.operations.run.LockedPlan;
 import dev.mainstay.operations.run.ManagedCluster;
@@ -103,7 +104,13 @@ record ReplaceServer(FindServerChanges finder, ServerSteps steps, Replacement re
 
     @Override
     public LockedPlan open(Hosts hosts, Consent.Level level) throws InterruptedException {
-      refuseNewData(confirmedInventory());
+      Inventory inventory = confirmedInventory();
+      NodeName name = replacement.successor().name();
+      if (replacement.successor().begun().isEmpty()
+          && (inventory.knows(name) || inventory.hasUsed(finder.file(), name))) {
+        throw changed("another run has ordered " + name);
+      }
+      refuseNewData(inventory);
       Plan<Action> plan =
           ServerSteps.single(
               replacement.successor(),

@@ -15,6 +15,8 @@ import dev.mainstay.features.servers.PlanServers;
 import dev.mainstay.features.servers.Prices;
 import dev.mainstay.features.servers.ServerHealth;
 import dev.mainstay.features.servers.ServerPlan;
+import dev.mainstay.features.servers.providers.Provider;
+import dev.mainstay.features.servers.providers.ServerOrder;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.operations.ApplyOperation;
 import dev.mainstay.operations.RunHistory;
@@ -22,6 +24,7 @@ import dev.mainstay.operations.run.Approval;
 import dev.mainstay.operations.run.PlanRunner;
 import dev.mainstay.operations.run.RunObserver;
 import dev.mainstay.operations.servers.ProvidedCluster;
+import dev.mainstay.operations.servers.RebuildServers;
 import dev.mainstay.operations.simulation.Checkout.Ending;
 import dev.mainstay.operations.simulation.World.Fault;
 import java.nio.file.Path;
@@ -183,6 +186,43 @@ final class ServerFaultsTest {
                 .problems(provided.pricesIfAvailable()))
         .map(problem -> problem.code().id())
         .containsExactly("monthly-limit-exceeded");
+  }
+
+  @Test
+  void theCheckOfARebuildCountsTheScaledNodesOfTheBackup() throws Exception {
+    ClusterText scaled = FILE.withWorkers("other", 0).listing(", w: {count: {min: 0, max: 5}}");
+    assertThat(
+            RebuildServers.checkOffers(
+                    provided(scaled), provided(FILE).confirmedInventory().stored(), "")
+                .create())
+        .containsExactly("m2", "w3", "w4");
+  }
+
+  @Test
+  void aReplacementDoesNotTakeAServerThatAutopilotHasOrderedMeanwhile() throws Exception {
+    world.rules.areSuspended = true;
+    world.killsAt =
+        request -> {
+          if (request.equals("delete") && !world.machines.containsKey("w4")) {
+            Map<String, String> labels =
+                Map.of(
+                    Provider.CLUSTER,
+                    "demo",
+                    Provider.ID,
+                    "ours",
+                    "mainstay-node",
+                    "w4",
+                    "mainstay-joining",
+                    "true");
+            new SimulatedProvider(world)
+                .create(
+                    new ServerOrder("w4.demo.internal", "w", "small", "a", "old", labels, "", ""));
+          }
+          return false;
+        };
+    assertThat(cluster.checkout().run(Command.of(LARGE, YES)).text())
+        .contains("another run has ordered w4");
+    has("m1", "w2", "w3", "w4");
   }
 
   private ProvidedCluster provided(ClusterText file) {
