@@ -17,6 +17,7 @@ import dev.mainstay.features.servers.Inventory;
 import dev.mainstay.features.servers.Labels;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.autopilot.Change;
 import dev.mainstay.model.provider.NodeGroups;
@@ -64,6 +65,7 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
       TaskPlans plans = plans(hosts);
       try (ClusterLock lock = plans.target().lock(plans.hosts())) {
         lock.requireMajority();
+        observer.note(Message.of("Autopilot starts to %s.", Change.describe(task.current())));
         refuseDuringDoubt(plans);
         RunResult result =
             Change.scales(task.changes())
@@ -136,6 +138,7 @@ public record AutopilotOperation(ManagedCluster cluster, Task task) implements O
         ? Stream.empty()
         : provided.get().recentInventory(LocateNodes.WHILE_WATCHING).servers().stream()
             .filter(server -> Labels.isJoining(server) || Labels.isLeaving(server))
+            .filter(server -> !Labels.isMarkedByDestroy(server))
             .map(Labels::node)
             .filter(name -> applied.node(name).isPresent() && NodeGroups.isScaled(applied, name))
             .filter(name ->

@@ -182,7 +182,7 @@ record PrepareDestruction(
   private boolean mark(ServerSteps servers, Progress progress) throws InterruptedException {
     for (Server server : inventory.servers()) {
       try {
-        servers.servers().markAsLeaving(server);
+        servers.servers().markForDestruction(server);
       } catch (Failure failed) {
         progress.warn("the server " + server.name() + " was not marked: " + failed.what());
       }

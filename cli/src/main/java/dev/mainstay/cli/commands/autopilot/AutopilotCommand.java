@@ -75,7 +75,6 @@ public final class AutopilotCommand extends ClusterCommand {
       throws InterruptedException {
     Inspection inspection = loop.inspect(cluster);
     while (inspection.task().isPresent()) {
-      view.announce(inspection.task().get());
       PlanResult result =
           loop.run(cluster, inspection.task().get(), view, new StopSignal()).plans().getLast();
       cluster = LocateNodes.of(cluster, Duration.ZERO);
@@ -119,7 +118,6 @@ public final class AutopilotCommand extends ClusterCommand {
           view.changed(inspection);
           alerts.inspected(inspection);
           if (inspection.task().isPresent()) {
-            view.announce(inspection.task().get());
             loop.run(cluster, inspection.task().get(), view, stop);
           }
         } catch (Failure failure) {

@@ -67,17 +67,11 @@ final class AutopilotView implements RunObserver {
   }
 
   void failed(Failure cause) {
-    if (cause.code().id().equals("cluster-locked")) {
-      log("Another run has taken the cluster lock first, so this instance has changed nothing.");
-    } else if (!cause.text().equals(failure)) {
+    if (!cause.text().equals(failure)) {
       log(cause.report());
     }
     failure = cause.text();
     state = "";
-  }
-
-  void announce(Task task) {
-    log("Autopilot starts to " + Change.describe(task.current()) + ".");
   }
 
   void preview(Task task, Proposal proposal) {

@@ -31,6 +31,9 @@ public final class Labels {
   /** Set when its node has passed the removal gate and was drained. It never returns to service. */
   static final String LEAVING = "mainstay-leaving";
 
+  /** The value of {@link #LEAVING} if the whole cluster is being deleted. */
+  static final String DESTROY = "destroy";
+
   /** Set from autopilot's order for a scaled group until the node is in service. */
   static final String JOINING = "mainstay-joining";
 
@@ -57,6 +60,11 @@ public final class Labels {
 
   public static boolean isLeaving(Server server) {
     return !server.label(LEAVING).isEmpty();
+  }
+
+  /** Only a person may finish such a removal, because its node was not drained. */
+  public static boolean isMarkedByDestroy(Server server) {
+    return server.label(LEAVING).equals(DESTROY);
   }
 
   /** Kubernetes is never installed on a server that still has its first key. */

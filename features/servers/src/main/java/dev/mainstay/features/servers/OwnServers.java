@@ -223,6 +223,11 @@ public record OwnServers(Provider provider, ClusterSpec file, String clusterId) 
     label(server, Labels.LEAVING, "true");
   }
 
+  /** Records that a person has confirmed the deletion of the whole cluster. */
+  public void markForDestruction(Server server) throws InterruptedException {
+    label(server, Labels.LEAVING, Labels.DESTROY);
+  }
+
   /** False if it was already gone. */
   public boolean delete(Server server) throws InterruptedException {
     Optional<Server> current = read(server);

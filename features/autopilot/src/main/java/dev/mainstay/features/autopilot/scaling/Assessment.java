@@ -1,10 +1,14 @@
 package dev.mainstay.features.autopilot.scaling;
 
+import static dev.mainstay.model.SuggestedCommand.mainstay;
+
 import dev.mainstay.cluster.logbook.Logbook;
 import dev.mainstay.features.servers.Inventory;
+import dev.mainstay.features.servers.Labels;
 import dev.mainstay.features.servers.OwnLoadBalancer;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.GoDuration;
+import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeName;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.autopilot.Change;
@@ -52,6 +56,17 @@ public record Assessment(
     Inventory inventory = load.inventory();
     if (inventory.state() != Inventory.State.RUNNING || !inventory.doubt().isEmpty()) {
       throw inventory.refusal();
+    }
+    if (inventory.servers().stream().anyMatch(Labels::isMarkedByDestroy)) {
+      Problem blocked =
+          Problem.warning(
+              ScalingError.SCALING_BLOCKED,
+              "autopilot.scale",
+              "no group is scaled, because `destroy` has marked the servers for deletion",
+              Message.of(
+                  "Run %s to finish the deletion, or %s to replace the marked servers.",
+                  mainstay("destroy"), mainstay("apply")));
+      return new Assessment(List.of(), List.of(), List.of(), List.of(blocked));
     }
     List<Group> groups =
         NodeGroups.scaled(spec).stream()

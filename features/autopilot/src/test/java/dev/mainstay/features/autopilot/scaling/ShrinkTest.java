@@ -8,8 +8,10 @@ import dev.mainstay.controller.api.DisruptionBudget;
 import dev.mainstay.controller.api.GoJson;
 import dev.mainstay.controller.api.Pod;
 import dev.mainstay.features.servers.providers.LoadBalancer;
+import dev.mainstay.features.servers.providers.Server;
 import dev.mainstay.model.autopilot.Change;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -174,5 +176,20 @@ final class ShrinkTest {
         .containsExactly("app3", "app2");
     assertThat(site.explanation())
         .contains("app1 is idle, but stays, because the load balancer has no other healthy target");
+    site.balancer = site.balancer.map(LoadBalancer::withUnknownHealth);
+    assertThat(site.assess().unneeded())
+        .extracting(node -> node.name().value())
+        .containsExactly("app3");
+  }
+
+  @Test
+  void theServersThatAnInterruptedDestroyHasMarkedStay() throws Exception {
+    Server marked = cluster.order("app7", "small", "a");
+    Map<String, String> labels = new HashMap<>(marked.labels());
+    labels.put("mainstay-leaving", "destroy");
+    cluster.servers.set(cluster.servers.indexOf(marked), marked.withLabels(labels));
+    assertThat(cluster.awaitRemoval(Duration.ofHours(1))).isEmpty();
+    assertThat(cluster.needs().alerts().toString())
+        .contains("scaling-blocked", "`destroy` has marked");
   }
 }

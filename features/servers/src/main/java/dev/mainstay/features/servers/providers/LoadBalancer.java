@@ -37,6 +37,8 @@ public record LoadBalancer(
   public static final Setting<Optional<LoadBalancer>> KEY =
       Setting.of("load balancer", Optional.empty());
 
+  private static final String UNQUERIED = "unqueried";
+
   /** Rejects anything but addresses, because the sources may name any client's address. */
   public LoadBalancer {
     addresses = addresses.stream().sorted().toList();
@@ -66,18 +68,21 @@ public record LoadBalancer(
     return !server.isEmpty() && !targets.containsKey(server);
   }
 
-  /** Whether {@code server} is a target, and no other one could take its requests. */
+  /**
+   * Whether {@code server} is a target, and no other one is known to be able to take its requests.
+   */
   public boolean dependsOn(Server server) {
     return targets.containsKey(server.id())
         && targets.entrySet().stream()
             .allMatch(target ->
-                target.getKey().equals(server.id()) || target.getValue().equals("unhealthy"));
+                target.getKey().equals(server.id())
+                    || List.of("unhealthy", UNQUERIED).contains(target.getValue()));
   }
 
   /** What still holds while the provider does not respond. */
   public LoadBalancer withUnknownHealth() {
     Map<String, String> unknown = new HashMap<>(targets);
-    unknown.replaceAll((_, _) -> "unknown");
+    unknown.replaceAll((_, _) -> UNQUERIED);
     return new LoadBalancer(id, monthly, addresses, sources, unknown, Map.of(), isComplete);
   }
 }
