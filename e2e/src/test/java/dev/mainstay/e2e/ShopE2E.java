@@ -339,6 +339,8 @@ final class ShopE2E {
     shop.awaitProblems("ingress-target-unhealthy " + worker + " .*although Traefik is ready");
     cluster.on(worker, "nft delete table inet off");
 
+    // DNS records never name the nodes of a scaled group.
+    shop.edit("count: {min: 3, max: 6}", "count: 3");
     shop.edit("expose: provider", "expose: nodes");
     assertThat(cluster.succeeds("apply", "--yes", "-v").toString())
         .contains(
