@@ -6,7 +6,7 @@
 
   <groupId>dev.mainstay</groupId>
   <artifactId>mainstay</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Mainstay</name>
   <description>Highly available Kubernetes by kubeadm over SSH, with no load balancer</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.mainstay</groupId>
     <artifactId>mainstay</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>mainstay-operations</artifactId>
   <name>Mainstay: operations</name>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.mainstay</groupId>
     <artifactId>mainstay-features</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>mainstay-addons</artifactId>
   <name>Mainstay: addons</name>
