@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -63,6 +64,9 @@ final class ShopE2E {
     shop.edit("kubernetes: " + DefaultBundle.VERSION, "kubernetes: " + OLD_PATCH);
     shop.edit("domains: [", "domains: [" + WRONG + ", " + CLASSIC + ", ");
     shop.edit("every: 4h", "every: 5m");
+    shop.edit(
+        "masters: 3",
+        "masters: {m: {count: 3, pool: control}}\npools: {control: {machine: {type: small}}}");
     Program.Result created = cluster.succeeds("apply", "--yes");
     String address = shop.address(BALANCER);
     assertThat(created.toString())
@@ -225,15 +229,24 @@ final class ShopE2E {
 
   @Test
   @Order(5)
-  void largerServersFailRequestsOnlyInASwitchover() throws IOException {
+  void largerWorkersFailRequestsOnlyInASwitchover() throws IOException {
     String address = shop.address(BALANCER);
-    applyUnderLoad("larger servers", "type: small", "type: large");
-    assertThat(shop.nodes("[mw]")).containsExactly("m4", "m5", "m6", "w4", "w5", "w6");
+    applyUnderLoad("larger workers", "type: small, locations", "type: large, locations");
+    assertThat(shop.nodes("[mw]")).containsExactly("m1", "m2", "m3", "w4", "w5", "w6");
     assertThat(shop.address(BALANCER)).isEqualTo(address);
   }
 
+  /** A fourth master needs more than two cores. */
   @Test
   @Order(6)
+  @Tag("long")
+  void largerMastersFailRequestsOnlyInASwitchover() throws IOException {
+    applyUnderLoad("larger masters", "type: small", "type: large");
+    assertThat(shop.nodes("m")).containsExactly("m4", "m5", "m6");
+  }
+
+  @Test
+  @Order(7)
   void aPatchReleaseFailsRequestsOnlyInASwitchover() throws IOException {
     applyUnderLoad(
         "patch release", "kubernetes: " + OLD_PATCH, "kubernetes: " + DefaultBundle.VERSION);
@@ -258,7 +271,7 @@ final class ShopE2E {
   }
 
   @Test
-  @Order(7)
+  @Order(8)
   void theWorkerOfThePrimaryAndThenAMasterLosePowerWithNobodyPresent() throws IOException {
     Program.Running autopilot = cluster.program.start(cluster.with("autopilot", "-v"));
     try {
@@ -288,7 +301,8 @@ final class ShopE2E {
         .atMost(Duration.ofMinutes(10))
         .pollInterval(Duration.ofSeconds(2))
         .until(() -> replaced.matcher(log(autopilot)).find());
-    shop.awaitRedundancy(Duration.ofMinutes(4));
+    // The group may have grown for the evicted pods, and must shrink again.
+    shop.awaitRedundancy(Duration.ofMinutes(8));
     Customer.Report report =
         report(
             "loss of %s at %s, redundant after %d s"
@@ -302,7 +316,7 @@ final class ShopE2E {
   }
 
   @Test
-  @Order(8)
+  @Order(9)
   void aDestroyedClusterGetsItsOrdersAndItsKeysFromTheBucket() throws Exception {
     X509Certificate certificate = served();
     String readAccount = "-n traefik get secret acme-account -o jsonpath={.data.key}";
@@ -329,7 +343,7 @@ final class ShopE2E {
   }
 
   @Test
-  @Order(9)
+  @Order(10)
   void theNodesServeTheSiteWithoutALoadBalancer() throws Exception {
     String worker = shop.nodes("w").getFirst();
     cluster.on(
