@@ -19,6 +19,17 @@ record RefuseSecondCluster(ProvidedCluster provided, Inventory inventory) {
     if (inventory.state() == State.LOST && !wantsNewServers) {
       throw mastersLost();
     }
+    // All its nodes would get successors, which would start an empty cluster.
+    if (inventory.state() != State.LOST && inventory.isBeingDestroyed()) {
+      throw new Failure.Refused(
+          ServerError.DESTROY_UNFINISHED,
+          "an interrupted `destroy` has marked the servers of cluster %s for deletion"
+              .formatted(provided.file().name()),
+          Message.of(
+              "Nothing was changed. Run %s to finish the deletion. To get the cluster back from its"
+                  + " backups, then run %s.",
+              mainstay("destroy"), mainstay("rebuild --identity KEY")));
+    }
     boolean isEmpty = inventory.state() == State.NEW && inventory.servers().isEmpty();
     if (!hasMasters()
         && (inventory.state() == State.RUNNING

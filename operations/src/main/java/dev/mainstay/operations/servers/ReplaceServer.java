@@ -106,8 +106,7 @@ record ReplaceServer(FindServerChanges finder, ServerSteps steps, Replacement re
     public LockedPlan open(Hosts hosts, Consent.Level level) throws InterruptedException {
       Inventory inventory = confirmedInventory();
       NodeName name = replacement.successor().name();
-      if (replacement.successor().begun().isEmpty()
-          && (inventory.knows(name) || inventory.hasUsed(finder.file(), name))) {
+      if (replacement.successor().begun().isEmpty() && inventory.knows(name)) {
         throw changed("another run has ordered " + name);
       }
       refuseNewData(inventory);

@@ -3,6 +3,7 @@ package dev.mainstay.operations.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.cluster.gate.Consent;
 import dev.mainstay.engine.StopSignal;
 import dev.mainstay.model.Failure;
 import dev.mainstay.operations.run.Approval;
@@ -126,5 +127,17 @@ final class DestroyTest {
     world.machine("w1").isProtected = false;
     assertThat(run(destruction("app/db"), Approval.AUTOMATIC)).isZero();
     assertThat(world.machines).isEmpty();
+  }
+
+  @Test
+  void anApplyChangesNothingOnceTheServersAreMarked() throws Exception {
+    world.machines.values().forEach(machine -> machine.isProtected = true);
+    assertThat(run(destruction(), Approval.AUTOMATIC)).isNotZero();
+    world.machines.values().forEach(machine -> machine.isProtected = false);
+
+    assertThat(cluster.checkout().run(Command.of(FILE, Consent.Level.YES)).code())
+        .isEqualTo("destroy-unfinished");
+    assertThat(world.machines).containsOnlyKeys("m1", "w1", "w2");
+    assertThat(run(destruction(), Approval.AUTOMATIC)).isZero();
   }
 }

@@ -186,6 +186,13 @@ public record Inventory(
     return servers.stream().filter(Labels::isReady).map(Member::of).toList();
   }
 
+  /** Whether an interrupted destroy has marked the server of a member. */
+  public boolean isBeingDestroyed() {
+    return members.stream()
+        .flatMap(member -> serverOf(member).stream())
+        .anyMatch(Labels::isMarkedByDestroy);
+  }
+
   /** Whether the member does not respond, or its server is off. */
   public boolean isDown(NodeName name) {
     return unreachable.contains(name)

@@ -4,7 +4,6 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.logbook.Logbook;
 import dev.mainstay.features.servers.Inventory;
-import dev.mainstay.features.servers.Labels;
 import dev.mainstay.features.servers.OwnLoadBalancer;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.GoDuration;
@@ -57,15 +56,13 @@ public record Assessment(
     if (inventory.state() != Inventory.State.RUNNING || !inventory.doubt().isEmpty()) {
       throw inventory.refusal();
     }
-    if (inventory.servers().stream().anyMatch(Labels::isMarkedByDestroy)) {
+    if (inventory.isBeingDestroyed()) {
       Problem blocked =
           Problem.warning(
               ScalingError.SCALING_BLOCKED,
               "autopilot.scale",
               "no group is scaled, because `destroy` has marked the servers for deletion",
-              Message.of(
-                  "Run %s to finish the deletion, or %s to replace the marked servers.",
-                  mainstay("destroy"), mainstay("apply")));
+              Message.of("Run %s to finish the deletion.", mainstay("destroy")));
       return new Assessment(List.of(), List.of(), List.of(), List.of(blocked));
     }
     List<Group> groups =

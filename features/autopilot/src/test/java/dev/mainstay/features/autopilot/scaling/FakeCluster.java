@@ -260,7 +260,10 @@ final class FakeCluster implements Load {
             "i",
             true,
             Inventory.State.RUNNING,
-            List.of(),
+            servers.stream()
+                .map(Member::of)
+                .filter(member -> spec.node(member.name()).isPresent())
+                .toList(),
             spec.get(NodeGroups.KEY).lastNumbers(),
             servers,
             Set.of(),

@@ -184,7 +184,8 @@ final class ShrinkTest {
 
   @Test
   void theServersThatAnInterruptedDestroyHasMarkedStay() throws Exception {
-    Server marked = cluster.order("app7", "small", "a");
+    cluster.join("app7", "small", "a");
+    Server marked = cluster.servers.getLast();
     Map<String, String> labels = new HashMap<>(marked.labels());
     labels.put("mainstay-leaving", "destroy");
     cluster.servers.set(cluster.servers.indexOf(marked), marked.withLabels(labels));
