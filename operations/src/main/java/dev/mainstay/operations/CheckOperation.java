@@ -3,6 +3,7 @@ package dev.mainstay.operations;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.CheckHosts;
+import dev.mainstay.features.autopilot.scaling.ScalingFeature;
 import dev.mainstay.features.servers.ProviderTypes;
 import dev.mainstay.features.servers.ServerError;
 import dev.mainstay.model.ClusterFile;
@@ -10,6 +11,8 @@ import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
+import dev.mainstay.model.provider.NodeGroups;
+import dev.mainstay.operations.autopilot.AlertChannel;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.servers.ProvidedCluster;
 import dev.mainstay.operations.servers.ServerRounds;
@@ -46,9 +49,11 @@ public final class CheckOperation {
                     "no node will accept pods, because there are no workers and masters are tainted"
                         + " by default",
                     "Add workers, or set `taints: []` on the masters that should run pods.")));
-    Optional<Problem> provider = file.spec().flatMap(ProviderTypes::problem);
-    provider.ifPresent(problems::add);
-    return new Result(problems, file.spec().isPresent() && provider.isEmpty() ? 0 : INVALID_FILE);
+    file.spec().flatMap(ProviderTypes::problem).ifPresent(problems::add);
+    file.spec().map(ScalingFeature::check).ifPresent(problems::addAll);
+    file.spec().map(AlertChannel::check).ifPresent(problems::addAll);
+    boolean isValid = file.spec().isPresent() && problems.stream().noneMatch(Problem::isError);
+    return new Result(problems, isValid ? 0 : INVALID_FILE);
   }
 
   /**
@@ -86,6 +91,7 @@ public final class CheckOperation {
 
   private static boolean hasNoSchedulableNode(ClusterSpec spec) {
     return spec.workers().isEmpty()
+        && NodeGroups.scaled(spec).isEmpty()
         && spec.masters().stream().allMatch(master -> master.marks().taints().isEmpty());
   }
 }

@@ -59,7 +59,11 @@ public final class ScalingFeature implements Feature {
 
   @Override
   public List<Problem> assess(ClusterState cluster) {
-    ClusterSpec spec = cluster.spec();
+    return check(cluster.spec());
+  }
+
+  /** The warning if {@code spec} has only one of the two keys that scaling needs. */
+  public static List<Problem> check(ClusterSpec spec) {
     boolean hasRule = spec.get(AutopilotKeys.AUTOPILOT).scale().isPresent();
     if (hasRule == !NodeGroups.scaled(spec).isEmpty()) {
       return List.of();
