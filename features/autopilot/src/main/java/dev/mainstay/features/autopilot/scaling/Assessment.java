@@ -77,6 +77,7 @@ public record Assessment(
                 seen,
                 groups,
                 new Supply(spec, groups, inventory, load.prices(), unfinished.holds(now)),
+                unfinished.growing(),
                 now);
     List<Problem> problems = new ArrayList<>(growth.problems());
     problems.addAll(unfinished.failures(now));
@@ -145,7 +146,7 @@ public record Assessment(
                 .map(node ->
                     stays(
                         node.name(),
-                        "stays until it has been unneeded for "
+                        "stays until autopilot has found it unneeded for "
                             + GoDuration.text(downAfter)
                             + (node.isPaid() ? " and its paid hour ends" : ""))))
         .toList();

@@ -52,6 +52,7 @@ final class Grow {
   private final Snapshot seen;
   private final List<Group> groups;
   private final Supply supply;
+  private final Set<String> growing;
   private final Instant now;
   private final Layout layout;
 
@@ -87,8 +88,9 @@ final class Grow {
     }
   }
 
-  private Grow(Snapshot seen, List<Group> groups, Supply supply, Instant now) {
+  private Grow(Snapshot seen, List<Group> groups, Supply supply, Set<String> growing, Instant now) {
     this.seen = seen;
+    this.growing = growing;
     this.groups = groups;
     this.supply = supply;
     this.now = now;
@@ -100,8 +102,10 @@ final class Grow {
             .collect(Collectors.toSet());
   }
 
-  static Growth of(Snapshot seen, List<Group> groups, Supply supply, Instant now) {
-    return new Grow(seen, groups, supply, now).decide();
+  /** {@code growing} names the groups to which autopilot is already adding nodes. */
+  static Growth of(
+      Snapshot seen, List<Group> groups, Supply supply, Set<String> growing, Instant now) {
+    return new Grow(seen, groups, supply, growing, now).decide();
   }
 
   private Growth decide() {
@@ -272,12 +276,14 @@ final class Grow {
       return true;
     } else if (blocked.isEmpty()) {
       explain(demand, "gets no new node. " + join(unfit, "On a node of the group %s, its pod %s."));
+    } else if (blocked.keySet().stream().anyMatch(growing::contains)) {
+      explain(demand, "waits for the nodes that autopilot is adding");
     } else {
       block(
           demand,
           join(blocked, "The group %s %s."),
-          "Raise the limit, add a type or a location to `machine`, or fix the failure that the"
-              + " status reports.");
+          "Raise the group's `count.max` or `provider.maxMonthly`, add a type or a location to"
+              + " `machine`, or fix the failure that the status reports.");
     }
     return false;
   }

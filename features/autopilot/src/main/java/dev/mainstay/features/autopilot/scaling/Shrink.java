@@ -68,11 +68,13 @@ final class Shrink {
     if (node.spec().unschedulable()) {
       return Optional.of("it is cordoned");
     }
-    if (node.metadata()
-            .annotation("cluster-autoscaler.kubernetes.io/scale-down-disabled")
-            .equals("true")
-        || node.metadata().annotation("karpenter.sh/do-not-disrupt").equals("true")) {
-      return Optional.of("an annotation of its Node forbids the removal");
+    for (String key :
+        List.of(
+            "cluster-autoscaler.kubernetes.io/scale-down-disabled",
+            "karpenter.sh/do-not-disrupt")) {
+      if (node.metadata().annotation(key).equals("true")) {
+        return Optional.of("its Node has the annotation " + key);
+      }
     }
     if (growth.awaited().contains(node.name())) {
       return Optional.of("pods are about to start on it");

@@ -109,6 +109,17 @@ record Unfinished(ClusterSpec spec, Logbook logbook, Inventory inventory, List<G
     return holds;
   }
 
+  /** The names of the groups that are getting nodes, none of which has failed. */
+  Set<String> growing() {
+    return groups.stream()
+        .filter(group -> {
+          List<NodeName> added = outOfService().filter(group.limits()::has).toList();
+          return !added.isEmpty() && lastFailure(Kind.GROW, added::contains).isEmpty();
+        })
+        .map(Group::name)
+        .collect(Collectors.toSet());
+  }
+
   Optional<String> whyNotRemove(NodeName node, Instant now) {
     if (outOfService().anyMatch(node::equals)) {
       return Optional.of("it is not in service yet");

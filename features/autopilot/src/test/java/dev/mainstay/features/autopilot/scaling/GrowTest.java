@@ -211,6 +211,8 @@ final class GrowTest {
     cluster.order("app3", "small", "a");
     List<Change> resumed = cluster.needs().growth();
     assertThat(resumed).map(Change::describe).containsExactly("put app2 into service");
+    assertThat(cluster.needs().alerts()).isEmpty();
+    assertThat(cluster.explanation()).contains("waits for the nodes that autopilot is adding");
 
     cluster.record(resumed, Optional.of("kubeadm has failed"));
     assertThat(cluster.needs().growth()).isEmpty();

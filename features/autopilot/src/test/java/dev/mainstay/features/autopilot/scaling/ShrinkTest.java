@@ -95,6 +95,16 @@ final class ShrinkTest {
     stays(why);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "cluster-autoscaler.kubernetes.io/scale-down-disabled",
+    "karpenter.sh/do-not-disrupt"
+  })
+  void anAnnotationKeepsANode(String key) throws Exception {
+    cluster.edit("app2", node -> node.withObject("/metadata/annotations").put(key, "true"));
+    stays("its Node has the annotation " + key);
+  }
+
   @Test
   void dataKeepsANode() throws Exception {
     cluster.data.put("app2", List.of("the volume shop/data"));
