@@ -3,6 +3,7 @@ package dev.mainstay.operations;
 import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.cluster.changes.CheckHosts;
+import dev.mainstay.features.autopilot.alerts.Target;
 import dev.mainstay.features.autopilot.scaling.ScalingFeature;
 import dev.mainstay.features.servers.ProviderTypes;
 import dev.mainstay.features.servers.ServerError;
@@ -12,7 +13,6 @@ import dev.mainstay.model.Message;
 import dev.mainstay.model.NodeSpec;
 import dev.mainstay.model.Problem;
 import dev.mainstay.model.provider.NodeGroups;
-import dev.mainstay.operations.autopilot.AlertChannel;
 import dev.mainstay.operations.run.ManagedCluster;
 import dev.mainstay.operations.servers.ProvidedCluster;
 import dev.mainstay.operations.servers.ServerRounds;
@@ -51,7 +51,7 @@ public final class CheckOperation {
                     "Add workers, or set `taints: []` on the masters that should run pods.")));
     file.spec().flatMap(ProviderTypes::problem).ifPresent(problems::add);
     file.spec().map(ScalingFeature::check).ifPresent(problems::addAll);
-    file.spec().map(AlertChannel::check).ifPresent(problems::addAll);
+    file.spec().map(Target::check).ifPresent(problems::addAll);
     boolean isValid = file.spec().isPresent() && problems.stream().noneMatch(Problem::isError);
     return new Result(problems, isValid ? 0 : INVALID_FILE);
   }

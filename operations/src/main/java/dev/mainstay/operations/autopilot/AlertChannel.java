@@ -6,12 +6,10 @@ import dev.mainstay.features.autopilot.alerts.Channel;
 import dev.mainstay.features.autopilot.alerts.Target;
 import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
-import dev.mainstay.model.Problem;
 import dev.mainstay.model.file.AutopilotKeys;
 import dev.mainstay.operations.webhooks.WebhookClient;
 import dev.mainstay.operations.webhooks.WebhookMessage;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -30,45 +28,9 @@ public final class AlertChannel implements Channel {
     this.client = client;
     for (Target target : Target.values()) {
       target
-          .in(file.get(AutopilotKeys.AUTOPILOT).alerts())
-          .ifPresent(
-              source -> urls.put(target, url(target, source.reveal(target.key(), environment))));
+          .url(file.get(AutopilotKeys.AUTOPILOT).alerts(), environment)
+          .ifPresent(url -> urls.put(target, url));
     }
-  }
-
-  private static URI url(Target target, String text) {
-    try {
-      // The builder accepts only HTTP and HTTPS with a host.
-      URI url = java.net.http.HttpRequest.newBuilder(URI.create(text.strip())).build().uri();
-      // The client would silently omit a user name and a password.
-      if (url.getUserInfo() == null && url.getPort() <= 0xffff) {
-        return url;
-      }
-    } catch (IllegalArgumentException _) {
-      // Its message has the URL.
-    }
-    throw new Failure.InvalidFile(
-        AlertError.ALERT_URL_INVALID,
-        target.key() + ": the value is not an HTTP or HTTPS URL",
-        "Use a URL such as https://alerts.example.com/TOKEN, without a user name or spaces.");
-  }
-
-  /** The invalid URLs of {@code file}. One from the environment is checked where it is used. */
-  public static List<Problem> check(ClusterSpec file) {
-    List<Problem> problems = new ArrayList<>();
-    for (Target target : Target.values()) {
-      try {
-        var _ =
-            target
-                .in(file.get(AutopilotKeys.AUTOPILOT).alerts())
-                .map(source -> url(target, source.reveal(target.key(), Map.of())));
-      } catch (Failure failure) {
-        if (failure.code() == AlertError.ALERT_URL_INVALID) {
-          problems.add(failure.asProblem());
-        }
-      }
-    }
-    return problems;
   }
 
   /** Sends one request to each URL of {@code file}, and returns why it has failed, by target. */
