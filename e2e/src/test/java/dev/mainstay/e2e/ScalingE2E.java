@@ -87,11 +87,13 @@ final class ScalingE2E {
         """
             .formatted(DefaultBundle.FLANNEL_IMAGE, DefaultBundle.WEB_SERVER));
     cluster.kubectl("rollout status deployment/site --timeout 2m");
+    String request = "/usr/local/lib/mainstay/tools/libexec/curl -sS http://10.96.0.80:8080/";
+    // kube-proxy follows the rollout with a delay.
+    cluster.on("m1", request + " -m 2 --retry 20 --retry-delay 1 --retry-all-errors");
     cluster.on(
         "m1",
-        "systemd-run -q --unit client bash -c 'while sleep 0.3; do"
-            + " /usr/local/lib/mainstay/tools/libexec/curl -sS -m 10 http://10.96.0.80:8080/; done"
-            + " > /run/responses 2>&1'");
+        "systemd-run -q --unit client bash -c 'while sleep 0.3; do %s -m 10; done > /run/responses 2>&1'"
+            .formatted(request));
     hasServers("m1", "w1");
     rented.awaitIdle();
     rented.applyChangesNothing();
