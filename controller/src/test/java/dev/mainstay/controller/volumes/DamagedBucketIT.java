@@ -214,6 +214,8 @@ final class DamagedBucketIT {
     CompletableFuture<Integer> released = new CompletableFuture<>();
     node.bucket.fault =
         request -> request.contains(pack) && reached.complete(true) ? released.join() : 0;
+    // After this time, restic repeats the request that is held, and the restore ends too early.
+    node.silence = Duration.ofMinutes(10);
     try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
       Future<Boolean> restore =
           executor.submit(() -> {
@@ -223,6 +225,7 @@ final class DamagedBucketIT {
       try {
         reached.get(1, TimeUnit.MINUTES);
         node.succeeds("one");
+        assertThat(restore).isNotDone();
       } finally {
         released.complete(0);
       }
