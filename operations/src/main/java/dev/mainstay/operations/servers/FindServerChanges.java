@@ -176,8 +176,10 @@ record FindServerChanges(
       Prices prices,
       Map<String, List<Loss>> data,
       Map<String, Map<String, Long>> moves) {
-    return new PlanServers(file(), inventory, prices, data, moves)
-        .plan(request.removable(), replaced());
+    return new RefuseSecondCluster(provided, inventory)
+        .requireMaster(
+            new PlanServers(file(), inventory, prices, data, moves)
+                .plan(request.removable(), replaced()));
   }
 
   /** Any server of a group that loses one may be the better choice. */

@@ -4,9 +4,12 @@ import static dev.mainstay.model.SuggestedCommand.mainstay;
 
 import dev.mainstay.features.servers.Inventory;
 import dev.mainstay.features.servers.Inventory.State;
+import dev.mainstay.features.servers.Member;
 import dev.mainstay.features.servers.ServerError;
+import dev.mainstay.features.servers.ServerPlan;
 import dev.mainstay.features.servers.providers.Provider;
 import dev.mainstay.features.servers.providers.Server;
+import dev.mainstay.model.ClusterSpec;
 import dev.mainstay.model.Failure;
 import dev.mainstay.model.Message;
 import dev.mainstay.model.provider.NodeGroups;
@@ -48,6 +51,23 @@ record RefuseSecondCluster(ProvidedCluster provided, Inventory inventory) {
     }
   }
 
+  /** A new master can only join through an old one. Without any, it would start from scratch. */
+  ServerPlan requireMaster(ServerPlan plan) {
+    List<Member> staying = plan.members().stream().filter(inventory.members()::contains).toList();
+    if (inventory.state() == State.RUNNING
+        && !hasMasters(inventory.with(provided.file(), staying))) {
+      throw new Failure.Refused(
+          ServerError.MASTER_SERVERS_LOST,
+          "each master of cluster %s is marked for deletion or does not respond"
+              .formatted(provided.file().name()),
+          Message.of(
+              "Nothing was changed. Bring a master back, or remove the label `mainstay-leaving`"
+                  + " from the server of one that still works. To start over, run %s.",
+              mainstay("destroy")));
+    }
+    return plan;
+  }
+
   private void refuseRenaming() throws InterruptedException {
     String name = provided.file().name().value();
     String id = provided.file().get(NodeGroups.KEY).id();
@@ -65,7 +85,11 @@ record RefuseSecondCluster(ProvidedCluster provided, Inventory inventory) {
   }
 
   boolean hasMasters() {
-    return inventory.current(provided.file()).masters().getFirst().hasMachine();
+    return hasMasters(inventory.current(provided.file()));
+  }
+
+  private static boolean hasMasters(ClusterSpec spec) {
+    return spec.masters().getFirst().hasMachine();
   }
 
   Failure mastersLost() {

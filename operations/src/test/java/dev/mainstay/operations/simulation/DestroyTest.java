@@ -15,6 +15,7 @@ import dev.mainstay.operations.servers.Destructions;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -139,5 +140,16 @@ final class DestroyTest {
         .isEqualTo("destroy-unfinished");
     assertThat(world.machines).containsOnlyKeys("m1", "w1", "w2");
     assertThat(run(destruction(), Approval.AUTOMATIC)).isZero();
+  }
+
+  @Test
+  void anApplyKeepsTheLastMasterWhateverHasMarkedIt() throws Exception {
+    World.Machine master = world.machine("m1");
+    master.labels = new TreeMap<>(master.labels);
+    master.labels.put("mainstay-leaving", "true");
+
+    assertThat(cluster.checkout().run(Command.of(FILE, Consent.Level.YES)).code())
+        .isEqualTo("master-servers-lost");
+    assertThat(world.machines).containsOnlyKeys("m1", "w1", "w2");
   }
 }
