@@ -73,7 +73,8 @@ final class GroupsReader {
           ClusterFileError.MISSING_KEY,
           value,
           "has neither a count nor an address",
-          "Add `count: NUMBER` for a group, or `address: ADDRESS` for a host of your own.");
+          "Write a group as `NAME: {count: NUMBER}`, or a host of your own as `NAME: {address:"
+              + " ADDRESS}`.");
     }
     groups.put(name, size(entries, value));
     return entries.declaring(NodeKeys.NODE);
@@ -89,7 +90,15 @@ final class GroupsReader {
     Section range = entries.section("count");
     int min = range.number("min").orElse(0);
     range.required(count.orElseThrow(), "max", "10");
-    return new Size(min, range.number("max", min).orElse(min), group);
+    int max = range.number("max").orElse(min);
+    if (max < min) {
+      range.error(
+          ClusterFileError.INVALID_VALUE,
+          "max",
+          "is less than `min`",
+          "Raise `max`, or lower `min`.");
+    }
+    return new Size(min, Math.max(min, max), group);
   }
 
   /** The highest number of nodes that the entry {@code name} stands for. */

@@ -95,7 +95,7 @@ final class NodesReader {
               ClusterFileError.WRONG_VALUE_TYPE,
               value,
               "must be an address or a group",
-              "For a number of nodes, write `{count: NUMBER}`.");
+              "Write a group as `NAME: {count: NUMBER}`, or as `NAME: {count: {min: N, max: N}}`.");
           return;
         }
         boolean isGroup = isNumber || (!isSpare && groups.describesGroup(value, entries));

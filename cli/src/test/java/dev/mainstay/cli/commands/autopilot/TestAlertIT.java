@@ -79,7 +79,8 @@ final class TestAlertIT {
   void aRefusalNamesItsKeyAndDoesNotStopTheOtherRequest() throws IOException {
     assertThat(
             test("webhook: '%1$s/gone-sesame', heartbeat: '%1$s/beat'".formatted(url), 1, "json"))
-        .contains("alert-delivery-failed", "autopilot.alerts.webhook", "HTTP 410", "\"heartbeat\"");
+        .contains("alert-delivery-failed", "autopilot.alerts.webhook", "HTTP 410", "\"heartbeat\"")
+        .doesNotContain("warning");
   }
 
   @ParameterizedTest

@@ -51,7 +51,7 @@ final class ScaledNodesTest {
           """
           masters: {m: {count: {min: 1, max: 3}}}                      | only a group of workers
           'masters: 1\nworkers: {app: {count: {min: 1}}}'              | max is missing
-          'masters: 1\nworkers: {app: {count: {min: 4, max: 3}}}'      | from 4 to 1000
+          'masters: 1\nworkers: {app: {count: {min: 4, max: 3}}}'      | is less than `min`
           'masters: 1\nworkers: {app: {count: {minimum: 1, max: 3}}}'  | unknown key
           """)
   void anInvalidRangeIsAnError(String nodes, String message) throws IOException {

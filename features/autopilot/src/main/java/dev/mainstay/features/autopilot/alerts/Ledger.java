@@ -50,6 +50,7 @@ record Ledger(
   List<Problem> problems(List<Target> targets) {
     return targets.stream()
         .flatMap(target -> Optional.ofNullable(failures.get(target)).map(target::failure).stream())
+        .map(Problem::asWarning)
         .toList();
   }
 

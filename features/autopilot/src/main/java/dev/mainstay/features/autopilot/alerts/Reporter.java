@@ -113,7 +113,7 @@ public final class Reporter {
     Optional<String> failure = channel.post(Alert.DEGRADED, text.formatted(cluster, name));
     hasReportedIsolation = failure.isEmpty() ? begins : ends;
     count(Target.WEBHOOK.word(), failure.isPresent());
-    return failure.map(Target.WEBHOOK::failure).stream().toList();
+    return failure.map(Target.WEBHOOK::failure).map(Problem::asWarning).stream().toList();
   }
 
   private List<Problem> report(

@@ -74,7 +74,7 @@ public enum Target implements Worded {
 
   /** The problem of a request that has failed because of {@code reason}. */
   public Problem failure(String reason) {
-    return Problem.warning(
+    return Problem.error(
         AlertError.ALERT_DELIVERY_FAILED,
         key(),
         "the last request has failed: " + reason,
