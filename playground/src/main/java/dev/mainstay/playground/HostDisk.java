@@ -39,8 +39,8 @@ record HostDisk(Path directory) {
 
   private static final int OWN_DISK_MEGABYTES = 16 << 10;
 
-  /** What five hosts may still write after they were created, and 2 GB more. */
-  private static final long EVICTION_MARGIN_BYTES = 12L << 30;
+  /** What the tutorial's hosts write, including replacements and an upgrade, and 2 GB more. */
+  private static final long EVICTION_MARGIN_BYTES = 22L << 30;
 
   Path root() {
     return directory.resolve("root");
