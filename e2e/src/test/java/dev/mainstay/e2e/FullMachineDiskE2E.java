@@ -10,9 +10,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A playground on a large disk that has less free space than the 15% that the kubelet requires. */
+/** A playground on a large disk, whose hosts would use up the 15% that the kubelet keeps free. */
 @Tag("long")
 final class FullMachineDiskE2E {
+  private static final long WRITTEN_BY_THE_TUTORIAL = 19L << 30;
+
   @TempDir private Path work = Path.of("");
 
   @Test
@@ -25,8 +27,8 @@ final class FullMachineDiskE2E {
     Program.local("mount", "-o", "loop,noinit_itable", image, disk.toString());
     Program program = new Program(Map.of("XDG_DATA_HOME", disk.toString()));
     try {
-      Program.local("fallocate", "--length=220G", disk.resolve("filler").toString());
-      assertThat(disk.toFile().getUsableSpace())
+      Program.local("fallocate", "--length=196G", disk.resolve("filler").toString());
+      assertThat(disk.toFile().getUsableSpace() - WRITTEN_BY_THE_TUTORIAL)
           .isLessThan(disk.toFile().getTotalSpace() * 15 / 100);
 
       Result up =
