@@ -152,11 +152,11 @@ public final class RunProgress implements RunListener<Action> {
       draw();
       return;
     }
-    line(step).running.put(step.id(), said);
+    boolean isNew = !said.equals(line(step).running.put(step.id(), said));
     long now = nanoTime.getAsLong();
     Long before = saidAt.get(step.id());
-    if (style == Style.ALL
-        || (style == Style.ENDS && before != null && now - before >= EVERY.toNanos())) {
+    if ((style == Style.ALL && isNew)
+        || (style != Style.LIVE && before != null && now - before >= EVERY.toNanos())) {
       println(step, said);
       saidAt.put(step.id(), now);
     }

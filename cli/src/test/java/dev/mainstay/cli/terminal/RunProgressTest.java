@@ -65,6 +65,25 @@ final class RunProgressTest {
   }
 
   @Test
+  void verboseOutputRepeatsUnchangedProgressOnlyEveryTenSeconds() {
+    Captured captured = Captured.in(home);
+    Plan<Action> plan = JsonTest.plan();
+    Step<Action> step = plan.steps().getFirst();
+    RunProgress progress =
+        new RunProgress(captured.session().terminal(), plan, RunProgress.Style.ALL, () -> now);
+    progress.started(step);
+
+    for (int second = 1; second <= 15; second++) {
+      later(1);
+      progress.progressed(step, second < 15 ? "waiting for web" : "waiting for db");
+    }
+
+    assertThat(captured.err().lines().skip(1).map(line -> line.replace(step.id(), "").strip()))
+        .containsExactly(
+            "1.0 s    waiting for web", "11.0 s    waiting for web", "15.0 s    waiting for db");
+  }
+
+  @Test
   void onATerminalEachPhaseIsOneLineRewrittenInPlace() {
     Golden.check(
         "text/progress-live.txt", shown(RunProgress.Style.LIVE).replace("\u001b", "<ESC>"));
