@@ -13,8 +13,11 @@ cd "$root"
 classes=$root/e2e/target/test-classes:$root/features/autopilot/target/test-classes:$(< "$out/classes")
 cd e2e
 "$JAVA_HOME/bin/java" -XX:+UseSerialGC -cp "$classes" dev.mainstay.features.autopilot.scaling.DecisionBench > "$out/decision"
-"$JAVA_HOME/bin/java" -cp "$classes" dev.mainstay.e2e.ScalingBench "${1:-5}" | tee /dev/stderr |
-  while read -r word series value; do [ "$word" != sample ] || echo "$value" >> "$out/$series"; done
+"$JAVA_HOME/bin/java" -cp "$classes" dev.mainstay.e2e.ScalingBench "${1:-5}" |
+  while read -r word series value; do
+    echo "$word $series $value" >&2
+    [ "$word" != sample ] || echo "$value" >> "$out/$series"
+  done
 
 row order 'from the unschedulable pod to the order'
 row 1.running 'from the boot of one server to its running pod'
