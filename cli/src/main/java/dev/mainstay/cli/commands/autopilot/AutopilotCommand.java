@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 public final class AutopilotCommand extends ClusterCommand {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
-  private static final long IDLE_HEAP = 48L << 20;
+  private static final long MAX_GARBAGE = 12L << 20;
 
   @Option(
       names = "--once",
@@ -46,6 +46,9 @@ public final class AutopilotCommand extends ClusterCommand {
           "Show the plan of the next action, then exit without changing anything. Exits with 10 if"
               + " an action is due.")
   boolean dryRun;
+
+  /** The bytes in use after the last full collection. */
+  private long liveHeap;
 
   @Override
   public Integer call() throws InterruptedException {
@@ -140,11 +143,15 @@ public final class AutopilotCommand extends ClusterCommand {
   /**
    * Otherwise the serial collector keeps the garbage of plans until the heap has its maximum size.
    */
-  private static void releaseMemory() {
-    Runtime runtime = Runtime.getRuntime();
-    if (runtime.totalMemory() - runtime.freeMemory() > IDLE_HEAP) {
+  private void releaseMemory() {
+    if (usedHeap() > liveHeap + MAX_GARBAGE) {
       System.gc();
+      liveHeap = usedHeap();
     }
+  }
+
+  private static long usedHeap() {
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 
   private static void report(AlertLoop alerts, AutopilotView view) {
