@@ -119,7 +119,7 @@ final class MaintenanceE2E {
         send /opt/mainstay ../packaging postinstall.sh
         send /etc/systemd/system ../packaging mainstay-autopilot@.service
         send /var/lib/mainstay-autopilot/site "$site" cluster.yaml id_ed25519 .mainstay
-        send /var/cache/mainstay-autopilot/mainstay/bundles "${3%/*}" "${3##*/}"
+        send /var/cache/mainstay-autopilot/mainstay/bundles "${3%/*}" "${3##*/}" addons/{java-runtime,network-policy,wireguard}
         """,
         CLUSTER.playground.host(new NodeName(master)).address().value(),
         CLUSTER.playground.clusterFile().resolveSibling("").toString(),
